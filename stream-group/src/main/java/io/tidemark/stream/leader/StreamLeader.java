@@ -90,8 +90,7 @@ public final class StreamLeader {
         });
         try (View view = log.localView()) {
             StreamReader reader = new StreamReader(view, stream);
-            blocks = new HeldBlocks(
-                    ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
+            blocks = new HeldBlocks(ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
             if (reader.isRemoving()) {
                 retention.free();
             }
