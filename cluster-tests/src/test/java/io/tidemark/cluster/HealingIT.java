@@ -192,7 +192,7 @@ class HealingIT {
                         .anyMatch(node -> node.raft().id().equals(lost)));
         await().atMost(PATIENCE)
                 .ignoreExceptionsMatching(MetaNode::isNotNow)
-                .until(() -> other.meta().removeNode(lost).get(20, TimeUnit.SECONDS), Objects::nonNull);
+                .until(() -> other.meta().client().removeNode(lost).get(20, TimeUnit.SECONDS), Objects::nonNull);
 
         awaitHealed("T", owner);
         assertThat(leaderOf("S")).isEmpty();
@@ -266,6 +266,7 @@ class HealingIT {
                 .until(
                         () -> node("a")
                                 .meta()
+                                .client()
                                 .createStream("$G", MetaNode.stream(name, replicas), -1)
                                 .get(20, TimeUnit.SECONDS),
                         Objects::nonNull);

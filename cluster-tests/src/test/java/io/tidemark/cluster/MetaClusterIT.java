@@ -74,7 +74,8 @@ class MetaClusterIT {
     void streamsAreMadeAndDestroyedWhereTheImageSays() {
         threeNodes();
 
-        MetaReply reply = eventually(() -> node("b").meta().createStream("$G", MetaNode.stream("ORDERS", 3), -1));
+        MetaReply reply =
+                eventually(() -> node("b").meta().client().createStream("$G", MetaNode.stream("ORDERS", 3), -1));
 
         assertThat(reply).isInstanceOf(MetaReply.Put.class);
         await().atMost(PATIENCE)
@@ -103,12 +104,12 @@ class MetaClusterIT {
         MetaNode down = node(leader);
         nodes.remove(leader);
         down.close();
-        MetaReply created = eventually(() -> other.meta().createStream("$G", MetaNode.stream("A", 1), -1));
+        MetaReply created = eventually(() -> other.meta().client().createStream("$G", MetaNode.stream("A", 1), -1));
 
         assertThat(created).isInstanceOf(MetaReply.Put.class);
-        MetaReply withoutOne = eventually(() -> other.meta().createStream("$G", MetaNode.stream("B", 3), -1));
+        MetaReply withoutOne = eventually(() -> other.meta().client().createStream("$G", MetaNode.stream("B", 3), -1));
         assertThat(withoutOne).isInstanceOf(MetaReply.Put.class);
-        MetaReply tooWide = eventually(() -> other.meta().createStream("$G", MetaNode.stream("C", 5), -1));
+        MetaReply tooWide = eventually(() -> other.meta().client().createStream("$G", MetaNode.stream("C", 5), -1));
         assertThat(tooWide)
                 .isEqualTo(new MetaReply.Refused(
                         JetStreamApiError.NO_SUITABLE_PEERS.with("no suitable peers for placement")));
@@ -122,7 +123,7 @@ class MetaClusterIT {
     @Execution(ExecutionMode.CONCURRENT)
     void aStreamDeletedWhileItsReplicaWasAwayIsDestroyedThereToo() {
         threeNodes();
-        eventually(() -> node("a").meta().createStream("$G", MetaNode.stream("A", 3), -1));
+        eventually(() -> node("a").meta().client().createStream("$G", MetaNode.stream("A", 3), -1));
         await().atMost(PATIENCE)
                 .until(() ->
                         nodes.values().stream().allMatch(node -> node.hosted().equals(Set.of("A"))));
@@ -131,7 +132,7 @@ class MetaClusterIT {
         away.close();
 
         delete("a", "A");
-        eventually(() -> node("a").meta().createStream("$G", MetaNode.stream("A", 1), -1));
+        eventually(() -> node("a").meta().client().createStream("$G", MetaNode.stream("A", 1), -1));
         nodes.put("c", away.restarted());
 
         await().atMost(PATIENCE).untilAsserted(() -> {
@@ -182,7 +183,7 @@ class MetaClusterIT {
         AtomicInteger attempts = new AtomicInteger();
         MetaReply reply = eventually(() -> {
             attempts.incrementAndGet();
-            return node(node).meta().deleteStream("$G", stream);
+            return node(node).meta().client().deleteStream("$G", stream);
         });
         if (attempts.get() > 1 && reply instanceof MetaReply.Refused) {
             assertThat(reply).isEqualTo(new MetaReply.Refused(Rejected.of(JetStreamApiError.STREAM_NOT_FOUND)));

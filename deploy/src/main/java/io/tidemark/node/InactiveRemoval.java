@@ -2,6 +2,8 @@ package io.tidemark.node;
 
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaReply;
 import io.tidemark.stream.InactiveConsumers;
 import io.tidemark.stream.model.WantedConsumer;
 import java.util.Optional;
@@ -27,15 +29,16 @@ public record InactiveRemoval(MetaGroup meta, Removed removed) implements Inacti
 
     /** The removal names the revision: a consumer that was used or changed meanwhile stays. */
     private void remove(StreamAssignment stream, WantedConsumer consumer) {
-        meta.removeInactive(stream.id(), consumer.id(), consumer.revision()).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                LOG.debug("inactive consumer stays for now id={} cause={}", consumer.id(), failure.toString());
-            } else {
-                removed.removed(
-                        stream.account(),
-                        stream.config().name(),
-                        consumer.config().name());
-            }
-        });
+        meta.submit(new MetaCommand.DeleteConsumer(stream.id(), consumer.id(), consumer.revision()))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("inactive consumer stays for now id={} cause={}", consumer.id(), failure.toString());
+                    } else if (reply instanceof MetaReply.Done) {
+                        removed.removed(
+                                stream.account(),
+                                stream.config().name(),
+                                consumer.config().name());
+                    }
+                });
     }
 }

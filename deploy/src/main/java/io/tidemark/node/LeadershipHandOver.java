@@ -34,7 +34,7 @@ final class LeadershipHandOver {
     private static Optional<PeerId> successor(GroupHost host, GroupId id) {
         return host.find(id)
                 .filter(group -> group.leadership().isLeader())
-                .flatMap(group -> group.status().successor(host.self(), ""));
+                .flatMap(group -> group.status().successor(host.self(), any -> true));
     }
 
     private static CompletableFuture<Void> handOver(GroupHost host, GroupId id, PeerId successor) {

@@ -176,10 +176,10 @@ final class StoreStack implements AutoCloseable {
                 stores);
         LeaderLink leaderLink = routes == null ? alone : routes;
         RoutedStreamClient routed =
-                new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta), timer);
+                new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta.client()), timer);
         client = routed;
         Path scratch = emptied(config.jetStream().storeDirectory().resolve("restore"));
-        api = new ApiRouter(new ApiServices(meta, client, replies, accounts, server, wallNanos, scratch));
+        api = new ApiRouter(new ApiServices(meta.client(), client, replies, accounts, server, wallNanos, scratch));
         gateway.serve(api);
         if (routes != null) {
             serve(routes, stores);

@@ -33,15 +33,11 @@ public interface MetaClient {
     /** Takes a node out of those that carry the stream, and another one in. */
     CompletableFuture<MetaReply> movePeer(String account, String stream, String node);
 
-    /**
-     * Has a group's leader hand over its lead.
-     *
-     * @param preferred name of the node that is to lead next; empty: whichever
-     */
-    CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, String preferred);
+    /** Has a group's leader hand over its lead. */
+    CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, Successor wanted);
 
     /** The same for the meta group. */
-    CompletableFuture<MetaReply> stepDown(String preferred);
+    CompletableFuture<MetaReply> stepDown(Successor wanted);
 
     /** Takes a node out of the cluster for ever, with its store. */
     CompletableFuture<MetaReply> removeNode(PeerId node);

@@ -1,7 +1,6 @@
 package io.tidemark.meta;
 
 import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.CallCodec;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
@@ -24,11 +23,7 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.View;
-import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.WantedConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,16 +40,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's member of the meta group, and the node's way to change what should exist. Public methods may be called from
+ * This node's member of the meta group, and its way to the group's leader. Public methods may be called from
  * any thread; callbacks come on the meta thread, a single one that whoever builds the node gives.
  */
-public final class MetaGroup implements MetaClient {
+public final class MetaGroup {
     private static final Logger LOG = LoggerFactory.getLogger(MetaGroup.class);
 
     private final GroupHost host;
     private final MetaLink link;
     private final ScheduledExecutorService thread;
-    private final RandomGenerator random;
+    private final MetaClient client;
     private final PlacementPolicy policy;
     private final ImageFeed feed;
     private final CommandIntake intake;
@@ -80,7 +74,7 @@ public final class MetaGroup implements MetaClient {
         this.host = host;
         this.link = link;
         this.thread = thread;
-        this.random = random;
+        this.client = new MetaChanges(this, random);
         this.policy = policy;
         this.feed = new ImageFeed(thread);
         Gathering gathering = new Gathering(thread);
@@ -190,7 +184,12 @@ public final class MetaGroup implements MetaClient {
                 .thenCompose(reply -> arrival.formerOwnersStopped(command, reply));
     }
 
-    @Override
+    /** Changes by name, for the API. */
+    public MetaClient client() {
+        return client;
+    }
+
+    /** See {@link MetaClient#image}. */
     public MetaImage image() {
         return feed.image();
     }
@@ -200,110 +199,13 @@ public final class MetaGroup implements MetaClient {
         feed.watch(listener);
     }
 
-    @Override
-    public CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams) {
-        String id = randomId();
-        return submit(once(
-                id,
-                new MetaCommand.CreateStream(
-                        new StreamId(id), randomGroup(), List.of(), account, config, maxStreams, null)));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
-        return onStream(
-                account,
-                config.name(),
-                stream -> submit(once(randomId(), new MetaCommand.UpdateStream(stream.id(), config))));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> movePeer(String account, String stream, String node) {
-        String id = randomId();
-        return onStream(
-                account,
-                stream,
-                found -> submit(once(
-                        id,
-                        new MetaCommand.PlaceStream(found.id(), found.config(), List.of(), 0, node, randomGroup()))));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> stepDown(GroupId led, PeerId leader, String preferred) {
-        MetaRequest request = new MetaRequest.StepDown(led, preferred);
-        CompletableFuture<MetaResponse> answer = leader.equals(self())
-                ? answer(request)
-                : link.call(leader, CallCodec.encode(request)).thenApply(CallCodec::decodeResponse);
-        return answer.thenApply(response -> {
-            if (response instanceof MetaResponse.Unavailable unavailable) {
-                throw unavailable.exception();
-            }
-            return ((MetaResponse.Replied) response).reply();
-        });
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> stepDown(String preferred) {
-        Group<MetaCommand, MetaReply> member = group;
-        PeerId known = leader();
-        return member == null || known == null
-                ? CompletableFuture.failedFuture(new UnavailableException(Reason.NOT_LEADER, "no meta leader"))
-                : stepDown(member.id(), known, preferred);
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> removeNode(PeerId node) {
-        return submit(new MetaCommand.RemoveNode(node));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> deleteStream(String account, String stream) {
-        // A copy that came second would find nothing: the next stream of that name would be taken for the one meant.
-        return onStream(account, stream, found -> submit(once(randomId(), new MetaCommand.DeleteStream(found.id()))));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> putConsumer(
-            String account,
-            String stream,
-            ConsumerConfig config,
-            MetaCommand.PutConsumer.Action action,
-            int maxConsumers,
-            long seenRevision) {
-        String id = randomId();
-        return onStream(
-                account,
-                stream,
-                found -> submit(once(
-                        id, new MetaCommand.PutConsumer(found.id(), id, config, action, maxConsumers, seenRevision))));
-    }
-
-    @Override
-    public CompletableFuture<MetaReply> deleteConsumer(String account, String stream, String consumer) {
-        return onStream(
-                account,
-                stream,
-                found -> resolved(
-                        () -> image().stream(found.number())
-                                .flatMap(now ->
-                                        Optional.ofNullable(now.consumers().get(consumer)))
-                                .map(WantedConsumer::id),
-                        JetStreamApiError.CONSUMER_NOT_FOUND,
-                        id -> submit(new MetaCommand.DeleteConsumer(found.id(), id, 0))));
-    }
-
-    /** Removes a consumer that was inactive, if it is still the same at the same revision. */
-    public CompletableFuture<MetaReply> removeInactive(StreamId stream, String consumerId, long revision) {
-        return submit(new MetaCommand.DeleteConsumer(stream, consumerId, revision));
-    }
-
     /** What this node's member says to a request, its own node's or another's. */
     CompletableFuture<MetaResponse> answer(MetaRequest request) {
         if (request instanceof MetaRequest.AwaitRevision await) {
             return arrival.awaitRevision(await.revision());
         }
         if (request instanceof MetaRequest.StepDown stepDown) {
-            return handOver(stepDown).exceptionally(MetaGroup::refusal);
+            return StepDowns.answer(host, image(), stepDown).exceptionally(MetaGroup::refusal);
         }
         Group<MetaCommand, MetaReply> member = group;
         if (member == null) {
@@ -321,6 +223,13 @@ public final class MetaGroup implements MetaClient {
         return answer.exceptionally(MetaGroup::refusal);
     }
 
+    /** Asks the member of one node, which may be this one, once. */
+    CompletableFuture<MetaResponse> ask(PeerId node, MetaRequest request) {
+        return node.equals(self())
+                ? answer(request)
+                : link.call(node, CallCodec.encode(request)).thenApply(CallCodec::decodeResponse);
+    }
+
     /** The exception's refusal; null where it is another kind of failure. */
     static @Nullable UnavailableException unavailable(Throwable failure) {
         return UnavailableException.causeOf(failure) instanceof UnavailableException unavailable ? unavailable : null;
@@ -328,24 +237,6 @@ public final class MetaGroup implements MetaClient {
 
     public PlacementPolicy policy() {
         return policy;
-    }
-
-    private CompletableFuture<MetaResponse> handOver(MetaRequest.StepDown request) {
-        Group<?, ?> led = host.find(request.group())
-                .filter(found -> found.leadership().isLeader())
-                .orElse(null);
-        if (led == null) {
-            return now(new MetaResponse.Unavailable(Reason.NOT_LEADER, "not the group's leader", null));
-        }
-        return led.status()
-                .successor(self(), request.preferred())
-                .map(successor -> host.transferLeadership(request.group(), successor)
-                        .<MetaResponse>thenApply(done -> new MetaResponse.Replied(new MetaReply.Done(0))))
-                .orElseGet(() -> now(new MetaResponse.Replied(new MetaReply.Refused(
-                        JetStreamApiError.NO_SUITABLE_PEERS.with("no other node can take the lead now"
-                                + (request.preferred().isEmpty()
-                                        ? ""
-                                        : ", " + request.preferred() + " isn't ready"))))));
     }
 
     private static MetaResponse revisionOf(View view) {
@@ -368,44 +259,18 @@ public final class MetaGroup implements MetaClient {
                 .contains(command.unwrapped().kind());
         return deletes
                         && submission.outcomeUnknown()
-                        && (refusedWith(reply, JetStreamApiError.STREAM_NOT_FOUND)
-                                || refusedWith(reply, JetStreamApiError.CONSUMER_NOT_FOUND))
+                        && (reply.isRefusedWith(JetStreamApiError.STREAM_NOT_FOUND)
+                                || reply.isRefusedWith(JetStreamApiError.CONSUMER_NOT_FOUND))
                 ? new MetaReply.Done(image().revision())
                 : reply;
     }
 
-    private CompletableFuture<MetaReply> onStream(
-            String account, String name, Function<StreamAssignment, CompletableFuture<MetaReply>> step) {
-        return resolved(() -> image().stream(account, name), JetStreamApiError.STREAM_NOT_FOUND, step);
-    }
-
-    /**
-     * Takes the step with what the image shows under a name. Where it shows nothing, or what it shows is gone, the image may
-     * be behind: it is brought up to date, once, and asked again.
-     */
-    private <T> CompletableFuture<MetaReply> resolved(
-            Supplier<Optional<T>> lookup, JetStreamApiError missing, Function<T, CompletableFuture<MetaReply>> step) {
-        Optional<T> known = lookup.get();
-        if (known.isEmpty()) {
-            return caughtUp().thenCompose(ignored -> lookup.get().map(step).orElseGet(() -> refused(missing)));
-        }
-        return step.apply(known.get()).thenCompose(reply -> {
-            if (!refusedWith(reply, missing)) {
-                return CompletableFuture.completedFuture(reply);
-            }
-            return caughtUp().thenCompose(ignored -> {
-                Optional<T> newer = lookup.get();
-                return newer.isPresent() && !newer.equals(known) ? step.apply(newer.get()) : refused(missing);
-            });
-        });
-    }
-
-    @Override
+    /** See {@link MetaClient#isCurrent}. */
     public boolean isCurrent() {
         return current;
     }
 
-    @Override
+    /** See {@link MetaClient#caughtUp}. */
     public CompletableFuture<Long> caughtUp() {
         return new Submission(new MetaRequest.CurrentRevision(), this, link, thread, this::connectedPeers)
                 .start()
@@ -431,27 +296,6 @@ public final class MetaGroup implements MetaClient {
             feed.publish(local);
             return local.revision();
         }
-    }
-
-    /** For a command that would do something else if it came again later. */
-    private MetaCommand once(String id, MetaCommand command) {
-        return new MetaCommand.Once(id, image().revision(), command);
-    }
-
-    private GroupId randomGroup() {
-        return new GroupId(new UUID(random.nextLong(), random.nextLong()));
-    }
-
-    private String randomId() {
-        return String.format("%016x%016x", random.nextLong(), random.nextLong());
-    }
-
-    private static boolean refusedWith(MetaReply reply, JetStreamApiError error) {
-        return reply instanceof MetaReply.Refused refused && refused.reason().error() == error;
-    }
-
-    private static CompletableFuture<MetaReply> refused(JetStreamApiError error) {
-        return CompletableFuture.completedFuture(new MetaReply.Refused(Rejected.of(error)));
     }
 
     private static CompletableFuture<MetaResponse> now(MetaResponse response) {

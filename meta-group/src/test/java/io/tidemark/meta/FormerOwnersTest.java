@@ -48,7 +48,7 @@ class FormerOwnersTest {
     void aDeleteIsAnsweredOnceAMajorityHasStopped() throws Exception {
         create(1, stream("A", "a"));
 
-        CompletableFuture<MetaReply> deleted = node.meta().deleteStream(ACCOUNT, "A");
+        CompletableFuture<MetaReply> deleted = node.meta().client().deleteStream(ACCOUNT, "A");
 
         waitsUntilStopped(deleted, 1);
     }
@@ -72,7 +72,7 @@ class FormerOwnersTest {
         answer(creating(stream("B", "b")));
         buried(1, stream("A", "orders.eu"));
 
-        waitsUntilStopped(node.meta().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1);
+        waitsUntilStopped(node.meta().client().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1);
     }
 
     @Test
@@ -87,13 +87,13 @@ class FormerOwnersTest {
         answer(creating(stream("B", "b")));
         long givenUp = givenUp(1, stream("A", "a", "orders.*"), stream("A", "a"));
 
-        waitsUntilApplied(node.meta().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1, givenUp);
+        waitsUntilApplied(node.meta().client().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1, givenUp);
     }
 
     @Test
     void theLastLossOfWhatIsTakenOverCounts() throws Exception {
         long first = givenUp(1, stream("A", "a", "b", "c"), stream("A", "a", "c"));
-        long last = revision(answer(node.meta().updateStream(ACCOUNT, stream("A", "a"))));
+        long last = revision(answer(node.meta().client().updateStream(ACCOUNT, stream("A", "a"))));
         CompletableFuture<MetaReply> created = creating(stream("B", "b", "c"));
 
         applied(1, first);
@@ -119,7 +119,7 @@ class FormerOwnersTest {
     void whatAStreamGaveUpItTakesBackAtOnce() throws Exception {
         givenUp(1, stream("A", "a", "b"), stream("A", "a"));
 
-        assertThat(answer(node.meta().updateStream(ACCOUNT, stream("A", "a", "b"))))
+        assertThat(answer(node.meta().client().updateStream(ACCOUNT, stream("A", "a", "b"))))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
@@ -128,7 +128,7 @@ class FormerOwnersTest {
         givenUp(1, stream("A", "a", "b"), stream("A", "a"));
 
         assertThat(answer(creating(stream("B", "other")))).isInstanceOf(MetaReply.Put.class);
-        assertThat(answer(node.meta().createStream("OTHER", stream("B", "b"), -1)))
+        assertThat(answer(node.meta().client().createStream("OTHER", stream("B", "b"), -1)))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
@@ -183,8 +183,9 @@ class FormerOwnersTest {
         buried(1, stream("A", "a"));
 
         assertThat(answer(creating(stream("B", "b")))).isInstanceOf(MetaReply.Put.class);
-        assertThat(answer(node.meta().updateStream(ACCOUNT, stream("B", "c")))).isInstanceOf(MetaReply.Put.class);
-        assertThat(answer(node.meta().deleteStream(ACCOUNT, "B"))).isInstanceOf(MetaReply.Done.class);
+        assertThat(answer(node.meta().client().updateStream(ACCOUNT, stream("B", "c"))))
+                .isInstanceOf(MetaReply.Put.class);
+        assertThat(answer(node.meta().client().deleteStream(ACCOUNT, "B"))).isInstanceOf(MetaReply.Done.class);
         assertThat(isStopped(1)).isFalse();
     }
 
@@ -192,7 +193,7 @@ class FormerOwnersTest {
     void anotherAccountsStreamIsNoFormerOwner() throws Exception {
         buried(1, stream("A", "a"));
 
-        assertThat(answer(node.meta().createStream("OTHER", stream("A", "a"), -1)))
+        assertThat(answer(node.meta().client().createStream("OTHER", stream("A", "a"), -1)))
                 .isInstanceOf(MetaReply.Put.class);
         assertThat(isStopped(1)).isFalse();
     }
@@ -208,7 +209,7 @@ class FormerOwnersTest {
     }
 
     private CompletableFuture<MetaReply> creating(StreamConfig config) {
-        return node.meta().createStream(ACCOUNT, config, -1);
+        return node.meta().client().createStream(ACCOUNT, config, -1);
     }
 
     private void create(int number, StreamConfig config) throws Exception {
@@ -219,7 +220,7 @@ class FormerOwnersTest {
     /** Updated, and no log has applied that yet: the revision of the update. */
     private long givenUp(int number, StreamConfig from, StreamConfig to) throws Exception {
         create(number, from);
-        return revision(answer(node.meta().updateStream(ACCOUNT, to)));
+        return revision(answer(node.meta().client().updateStream(ACCOUNT, to)));
     }
 
     /** Deleted, and running on all its nodes still. */
@@ -235,7 +236,7 @@ class FormerOwnersTest {
                 shown.complete(image);
             }
         });
-        node.meta().deleteStream(ACCOUNT, name);
+        node.meta().client().deleteStream(ACCOUNT, name);
         shown.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -57,7 +57,8 @@ class SingleNodeTest {
 
     @Test
     void aStreamsGroupIsStartedAndItsImageIsThereWithTheAnswer() throws Exception {
-        MetaReply.Put reply = (MetaReply.Put) answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        MetaReply.Put reply =
+                (MetaReply.Put) answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
 
         assertThat(reply.created()).isTrue();
         assertThat(node.meta().image().revision()).isGreaterThanOrEqualTo(reply.revision());
@@ -68,21 +69,21 @@ class SingleNodeTest {
     @Test
     void oneNodeHasNoReplicas() throws Exception {
         MetaReply reply =
-                answer(node.meta().createStream(ACCOUNT, Samples.replicated(Samples.stream("A", "a"), 3), -1));
+                answer(node.meta().client().createStream(ACCOUNT, Samples.replicated(Samples.stream("A", "a"), 3), -1));
 
         assertThat(reply).isEqualTo(new MetaReply.Refused(Rejected.of(JetStreamApiError.REPLICAS_NOT_SUPPORTED)));
     }
 
     @Test
     void streamsThatWouldCopyEachOtherForEverAreRefused() throws Exception {
-        answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
-        answer(node.meta().createStream(ACCOUNT, copying("B", "A"), -1));
+        answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        answer(node.meta().client().createStream(ACCOUNT, copying("B", "A"), -1));
 
-        MetaReply reply = answer(node.meta().updateStream(ACCOUNT, copying("A", "B")));
+        MetaReply reply = answer(node.meta().client().updateStream(ACCOUNT, copying("A", "B")));
 
         assertThat(reply)
                 .isEqualTo(new MetaReply.Refused(JetStreamApiError.STREAM_INVALID_CONFIG.with("detected cycle")));
-        assertThat(answer(node.meta().createStream(ACCOUNT, copying("C", "B"), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, copying("C", "B"), -1)))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
@@ -90,7 +91,7 @@ class SingleNodeTest {
     void streamsThatAreCreatedTogetherDoNotCopyEachOther() throws Exception {
         List<CompletableFuture<MetaReply>> created = Stream.of("AB", "BC", "CA")
                 .map(pair -> copying(pair.substring(0, 1), pair.substring(1)))
-                .map(config -> node.meta().createStream(ACCOUNT, config, -1))
+                .map(config -> node.meta().client().createStream(ACCOUNT, config, -1))
                 .toList();
 
         List<MetaReply> replies = new ArrayList<>();
@@ -118,19 +119,19 @@ class SingleNodeTest {
             Thread.onSpinWait(); // Having started again, it knows its cluster before it leads it.
         }
 
-        assertThat(answer(node.meta().createStream(ACCOUNT, limited("A", Storage.FILE, 101), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("A", Storage.FILE, 101), -1)))
                 .isEqualTo(refused(JetStreamApiError.STORAGE_RESOURCES_EXCEEDED));
-        assertThat(answer(node.meta().createStream(ACCOUNT, limited("A", Storage.MEMORY, 51), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("A", Storage.MEMORY, 51), -1)))
                 .isEqualTo(refused(JetStreamApiError.MEMORY_RESOURCES_EXCEEDED));
-        assertThat(answer(node.meta().createStream(ACCOUNT, limited("A", Storage.FILE, 60), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("A", Storage.FILE, 60), -1)))
                 .isInstanceOf(MetaReply.Put.class);
-        assertThat(answer(node.meta().createStream(ACCOUNT, limited("A", Storage.FILE, 60), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("A", Storage.FILE, 60), -1)))
                 .isInstanceOf(MetaReply.Put.class);
-        assertThat(answer(node.meta().createStream(ACCOUNT, limited("B", Storage.FILE, 41), -1)))
+        assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("B", Storage.FILE, 41), -1)))
                 .isEqualTo(refused(JetStreamApiError.STORAGE_RESOURCES_EXCEEDED));
-        assertThat(answer(node.meta().updateStream(ACCOUNT, limited("A", Storage.FILE, 101))))
+        assertThat(answer(node.meta().client().updateStream(ACCOUNT, limited("A", Storage.FILE, 101))))
                 .isEqualTo(refused(JetStreamApiError.STORAGE_RESOURCES_EXCEEDED));
-        assertThat(answer(node.meta().updateStream(ACCOUNT, limited("A", Storage.FILE, 100))))
+        assertThat(answer(node.meta().client().updateStream(ACCOUNT, limited("A", Storage.FILE, 100))))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
@@ -144,7 +145,7 @@ class SingleNodeTest {
 
     @Test
     void aDeletedStreamIsDestroyedAndItsTombstoneGoes() throws Exception {
-        answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
         assertThat(nextEvent()).isEqualTo("started A");
         GroupId group = node.meta().image().stream(ACCOUNT, "A").orElseThrow().group();
         CompletableFuture<MetaImage> buried = new CompletableFuture<>();
@@ -154,7 +155,7 @@ class SingleNodeTest {
             }
         });
 
-        assertThat(answer(node.meta().deleteStream(ACCOUNT, "A"))).isInstanceOf(MetaReply.Done.class);
+        assertThat(answer(node.meta().client().deleteStream(ACCOUNT, "A"))).isInstanceOf(MetaReply.Done.class);
 
         buried.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertThat(node.host().destroyed()).containsExactly(group);
@@ -163,23 +164,24 @@ class SingleNodeTest {
 
     @Test
     void whatIsMissingIsRefusedByName() throws Exception {
-        assertThat(answer(node.meta().deleteStream(ACCOUNT, "A")))
+        assertThat(answer(node.meta().client().deleteStream(ACCOUNT, "A")))
                 .isEqualTo(new MetaReply.Refused(Rejected.of(JetStreamApiError.STREAM_NOT_FOUND)));
-        answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
-        assertThat(answer(node.meta().deleteConsumer(ACCOUNT, "A", "C")))
+        answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        assertThat(answer(node.meta().client().deleteConsumer(ACCOUNT, "A", "C")))
                 .isEqualTo(new MetaReply.Refused(Rejected.of(JetStreamApiError.CONSUMER_NOT_FOUND)));
     }
 
     @Test
     void consumersComeAndGo() throws Exception {
-        answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
 
-        MetaReply.Put put =
-                (MetaReply.Put) answer(node.meta().putConsumer(ACCOUNT, "A", Samples.consumer("C"), Action.CREATE, -1));
+        MetaReply.Put put = (MetaReply.Put)
+                answer(node.meta().client().putConsumer(ACCOUNT, "A", Samples.consumer("C"), Action.CREATE, -1));
 
         assertThat(put.created()).isTrue();
         assertThat(consumers()).isEqualTo(1);
-        assertThat(answer(node.meta().deleteConsumer(ACCOUNT, "A", "C"))).isInstanceOf(MetaReply.Done.class);
+        assertThat(answer(node.meta().client().deleteConsumer(ACCOUNT, "A", "C")))
+                .isInstanceOf(MetaReply.Done.class);
         assertThat(consumers()).isZero();
     }
 
@@ -188,7 +190,7 @@ class SingleNodeTest {
         GroupId id = node.meta().group().orElseThrow().id();
         node.host().local(id).stepDown();
 
-        CompletableFuture<MetaReply> reply = node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1);
+        CompletableFuture<MetaReply> reply = node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1);
         node.host().local(id).lead();
 
         assertThat(answer(reply)).isInstanceOf(MetaReply.Put.class);
@@ -196,7 +198,7 @@ class SingleNodeTest {
 
     @Test
     void aRestartFindsTheSameClusterAndStartsItsStreams() throws Exception {
-        answer(node.meta().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
+        answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
         MetaImage before = node.meta().image();
         node.close();
 

@@ -2,6 +2,7 @@ package io.tidemark.raft;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A group as this member sees it.
@@ -17,14 +18,14 @@ public record GroupStatus(
     /**
      * The member that can take the lead from the one whose status this is.
      *
-     * @param preferred name of the node that is to lead next; empty: whichever
+     * @param isWanted which members come into question
      */
-    public Optional<PeerId> successor(PeerId leader, String preferred) {
+    public Optional<PeerId> successor(PeerId leader, Predicate<PeerId> isWanted) {
         return members.stream()
                 .filter(member -> member.current()
                         && member.peer().kind() == Peer.Kind.VOTER
                         && !member.peer().id().equals(leader)
-                        && (preferred.isEmpty() || member.peer().id().node().equals(preferred)))
+                        && isWanted.test(member.peer().id()))
                 .map(member -> member.peer().id())
                 .findFirst();
     }

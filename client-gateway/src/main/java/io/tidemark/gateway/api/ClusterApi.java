@@ -30,9 +30,11 @@ final class ClusterApi {
     CompletableFuture<ApiAnswer> stepDown(ApiCall call) {
         return ofStream(
                 call,
-                request -> stream -> descriptions.stream(stream.number(), 0)
-                        .thenCompose(response -> services.meta()
-                                .stepDown(stream.group(), leader(stream, response), request.preferred())));
+                request -> stream -> isElsewhere(request)
+                        ? noSuccessor()
+                        : descriptions.stream(stream.number(), 0)
+                                .thenCompose(response -> services.meta()
+                                        .stepDown(stream.group(), leader(stream, response), request.successor())));
     }
 
     private static PeerId leader(StreamAssignment stream, StreamResponse response) {
@@ -44,6 +46,16 @@ final class ClusterApi {
                     Reason.NOT_LEADER, "stream " + stream.config().name() + " has no leader");
         }
         return leader;
+    }
+
+    /** Whether the next leader is wanted in another cluster than this one, which is the only one. */
+    private boolean isElsewhere(ClusterRequest request) {
+        return request.successor().preferred().isEmpty() && !services.server().isIn(request.cluster());
+    }
+
+    private static CompletableFuture<MetaReply> noSuccessor() {
+        return CompletableFuture.completedFuture(
+                new MetaReply.Refused(JetStreamApiError.NO_SUITABLE_PEERS.with("no replacement peer connected")));
     }
 
     /** Has another node carry the stream in the place of the one that is named. */
@@ -65,7 +77,10 @@ final class ClusterApi {
     CompletableFuture<ApiAnswer> stepDownMeta(ApiCall call) {
         return call.with(
                 ClusterRequestJson.read(call.body()),
-                request -> services.meta().stepDown(request.preferred()).thenCompose(reply -> answered(call, reply)));
+                request -> (isElsewhere(request)
+                                ? noSuccessor()
+                                : services.meta().stepDown(request.successor()))
+                        .thenCompose(reply -> answered(call, reply)));
     }
 
     /** For the system account: the node is gone for good, and others take over what it carried. */

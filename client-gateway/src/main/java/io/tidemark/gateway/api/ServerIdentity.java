@@ -17,6 +17,11 @@ public record ServerIdentity(String name, String id, String host, String cluster
         return !clusterName.isEmpty();
     }
 
+    /** Whether this server is in the cluster that a request names; true where it names none. */
+    boolean isIn(String cluster) {
+        return cluster.isEmpty() || cluster.equals(clusterName());
+    }
+
     /**
      * The fields by which answers in the system account name the server.
      *

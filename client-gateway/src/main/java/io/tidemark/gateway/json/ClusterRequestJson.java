@@ -1,13 +1,15 @@
 package io.tidemark.gateway.json;
 
+import io.tidemark.meta.Successor;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
+import java.util.List;
 
 /** The bodies of requests that name nodes: to step down, and to leave a stream or the cluster. */
 public final class ClusterRequestJson {
     private static final FieldTable<Draft, Void> PLACEMENT = FieldTable.<Draft, Void>strict("Placement")
-            .input("cluster", (draft, value, place) -> GoValue.text(value, place))
-            .input("tags", (draft, value, place) -> GoValue.texts(value, place))
+            .input("cluster", (draft, value, place) -> draft.cluster = GoValue.text(value, place))
+            .input("tags", (draft, value, place) -> draft.tags = GoValue.texts(value, place))
             .input("preferred", (draft, value, place) -> draft.preferred = GoValue.text(value, place));
 
     private static final FieldTable<Draft, Void> FIELDS = FieldTable.<Draft, Void>strict("ClusterRequest")
@@ -22,15 +24,13 @@ public final class ClusterRequestJson {
      *
      * @param peer name of the node that is to leave; empty where none is named
      * @param peerId its id as the monitoring pages show it; empty where none is named
-     * @param preferred name of the node that is to lead next; empty: whichever
+     * @param cluster that the next leader is to be in; empty: whichever
      */
-    public record ClusterRequest(String peer, String peerId, String preferred) {}
+    public record ClusterRequest(String peer, String peerId, String cluster, Successor successor) {}
 
     /** A body that doesn't begin as an object asks for nothing in particular. */
     public static Checked<ClusterRequest> read(Bytes body) {
-        return EmptyBody.looksLikeJson(body)
-                ? FIELDS.read(body, new Draft(), Draft::request)
-                : new Checked.Accepted<>(new ClusterRequest("", "", ""));
+        return EmptyBody.looksLikeJson(body) ? FIELDS.read(body, new Draft(), Draft::request) : new Draft().request();
     }
 
     /** What was read so far. */
@@ -38,9 +38,11 @@ public final class ClusterRequestJson {
         private String peer = "";
         private String peerId = "";
         private String preferred = "";
+        private String cluster = "";
+        private List<String> tags = List.of();
 
         private Checked<ClusterRequest> request() {
-            return new Checked.Accepted<>(new ClusterRequest(peer, peerId, preferred));
+            return new Checked.Accepted<>(new ClusterRequest(peer, peerId, cluster, new Successor(preferred, tags)));
         }
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.StreamId;
+import io.tidemark.meta.Successor;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.raft.GroupId;
@@ -81,12 +82,12 @@ final class FakeMetaClient implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, String preferred) {
+    public CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, Successor wanted) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 
     @Override
-    public CompletableFuture<MetaReply> stepDown(String preferred) {
+    public CompletableFuture<MetaReply> stepDown(Successor wanted) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 

@@ -103,7 +103,7 @@ final class ScriptedCluster {
     }
 
     StreamAssignment create(int gateway, StreamConfig config) {
-        MetaReply reply = script.answer(meta(gateway).createStream(ACCOUNT, config, -1));
+        MetaReply reply = script.answer(meta(gateway).client().createStream(ACCOUNT, config, -1));
         int number = ((MetaReply.Put) reply).stream();
         script.until(
                 config.name() + " is led",
@@ -114,20 +114,20 @@ final class ScriptedCluster {
     }
 
     CompletableFuture<MetaReply> createLater(int gateway, String name, int replicas) {
-        return meta(gateway).createStream(ACCOUNT, SimulatedConfigs.stream(name, replicas), -1);
+        return meta(gateway).client().createStream(ACCOUNT, SimulatedConfigs.stream(name, replicas), -1);
     }
 
     CompletableFuture<MetaReply> createLater(int gateway, StreamConfig config) {
-        return meta(gateway).createStream(ACCOUNT, config, -1);
+        return meta(gateway).client().createStream(ACCOUNT, config, -1);
     }
 
     CompletableFuture<MetaReply> updateLater(int gateway, StreamConfig config) {
-        return meta(gateway).updateStream(ACCOUNT, config);
+        return meta(gateway).client().updateStream(ACCOUNT, config);
     }
 
     CompletableFuture<MetaReply> deleteLater(int gateway, String name) {
         invariants.deleteAsked(name);
-        return meta(gateway).deleteStream(ACCOUNT, name);
+        return meta(gateway).client().deleteStream(ACCOUNT, name);
     }
 
     void delete(int gateway, String name) {

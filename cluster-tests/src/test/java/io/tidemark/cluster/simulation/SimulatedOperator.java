@@ -75,12 +75,14 @@ final class SimulatedOperator {
     private void create(MetaGroup meta, String name, int turn) {
         int replicas = timeline.chance(30) ? 1 : 3;
         timeline.trace("c" + link.address() + " creates " + name + " x" + replicas);
-        meta.createStream(ACCOUNT, SimulatedConfigs.stream(name, replicas), -1).whenComplete((reply, failure) -> {
-            if (reply instanceof MetaReply.Put put) {
-                describe(put, timeline.nowNanos() + PATIENCE_NANOS);
-            }
-            over(turn);
-        });
+        meta.client()
+                .createStream(ACCOUNT, SimulatedConfigs.stream(name, replicas), -1)
+                .whenComplete((reply, failure) -> {
+                    if (reply instanceof MetaReply.Put put) {
+                        describe(put, timeline.nowNanos() + PATIENCE_NANOS);
+                    }
+                    over(turn);
+                });
     }
 
     /** As the API does before it answers. */
@@ -98,20 +100,25 @@ final class SimulatedOperator {
     private CompletableFuture<MetaReply> resize(MetaGroup meta, String name) {
         int replicas = timeline.chance(50) ? 1 : 3;
         timeline.trace("c" + link.address() + " resizes " + name + " to x" + replicas);
-        return meta.updateStream(ACCOUNT, SimulatedConfigs.stream(name, replicas));
+        return meta.client().updateStream(ACCOUNT, SimulatedConfigs.stream(name, replicas));
     }
 
     private CompletableFuture<MetaReply> putConsumer(MetaGroup meta, String name) {
         String consumer = "c" + timeline.below(2);
-        return meta.putConsumer(
-                ACCOUNT, name, SimulatedConfigs.durable(consumer), MetaCommand.PutConsumer.Action.CREATE_OR_UPDATE, -1);
+        return meta.client()
+                .putConsumer(
+                        ACCOUNT,
+                        name,
+                        SimulatedConfigs.durable(consumer),
+                        MetaCommand.PutConsumer.Action.CREATE_OR_UPDATE,
+                        -1);
     }
 
     private CompletableFuture<MetaReply> delete(MetaGroup meta, String name) {
         Optional<StreamAssignment> before = meta.image().stream(ACCOUNT, name);
         timeline.trace("c" + link.address() + " deletes " + name);
         simulation.invariants.deleteAsked(name);
-        return meta.deleteStream(ACCOUNT, name).whenComplete((reply, failure) -> {
+        return meta.client().deleteStream(ACCOUNT, name).whenComplete((reply, failure) -> {
             if (reply instanceof MetaReply.Done) {
                 timeline.trace("c" + link.address() + " deleted " + name);
                 before.filter(stream -> simulation.invariants.isGone(stream.id()))

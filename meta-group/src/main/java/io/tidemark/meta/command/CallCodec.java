@@ -1,5 +1,6 @@
 package io.tidemark.meta.command;
 
+import io.tidemark.meta.Successor;
 import io.tidemark.meta.command.proto.MetaProto;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
@@ -18,7 +19,8 @@ public final class CallCodec {
         } else if (request instanceof MetaRequest.StepDown stepDown) {
             message.setStepDown(MetaProto.StepDown.newBuilder()
                     .setGroup(stepDown.group().toString())
-                    .setPreferred(stepDown.preferred()));
+                    .setPreferred(stepDown.wanted().preferred())
+                    .addAllTags(stepDown.wanted().tags()));
         } else if (request instanceof MetaRequest.AwaitRevision await) {
             message.setAwaitRevision(await.revision());
         } else {
@@ -35,7 +37,9 @@ public final class CallCodec {
             case STEP_DOWN ->
                 new MetaRequest.StepDown(
                         GroupId.parse(message.getStepDown().getGroup()),
-                        message.getStepDown().getPreferred());
+                        new Successor(
+                                message.getStepDown().getPreferred(),
+                                message.getStepDown().getTagsList()));
             case CURRENT_REVISION -> new MetaRequest.CurrentRevision();
             case KIND_NOT_SET -> throw new IllegalArgumentException("unknown meta request");
         };

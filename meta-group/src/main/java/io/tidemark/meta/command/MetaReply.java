@@ -1,11 +1,16 @@
 package io.tidemark.meta.command;
 
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 
 /** What a meta command answers. */
 public sealed interface MetaReply {
     /** Of the image that shows the change; 0 where nothing was changed. */
     long revision();
+
+    default boolean isRefusedWith(JetStreamApiError error) {
+        return this instanceof Refused refused && refused.reason().error() == error;
+    }
 
     /** Done, as of this revision. */
     record Done(long revision) implements MetaReply {}

@@ -1,5 +1,6 @@
 package io.tidemark.meta.command;
 
+import io.tidemark.meta.Successor;
 import io.tidemark.raft.GroupId;
 
 /** What one node's member of the meta group asks another's. */
@@ -11,12 +12,8 @@ public sealed interface MetaRequest {
      */
     record Propose(MetaCommand command, String asker) implements MetaRequest {}
 
-    /**
-     * To the node that leads the group: hand it over.
-     *
-     * @param preferred name of the node that is to lead next; empty: whichever
-     */
-    record StepDown(GroupId group, String preferred) implements MetaRequest {}
+    /** To the node that leads the group: hand it over. */
+    record StepDown(GroupId group, Successor wanted) implements MetaRequest {}
 
     /** To any node: answer once its image has this revision. */
     record AwaitRevision(long revision) implements MetaRequest {}

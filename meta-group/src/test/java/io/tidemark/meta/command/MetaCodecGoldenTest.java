@@ -8,6 +8,7 @@ import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.Tombstone;
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.StreamId;
+import io.tidemark.meta.Successor;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -130,7 +131,7 @@ class MetaCodecGoldenTest {
         List<MetaRequest> requests = List.of(
                 new MetaRequest.Propose(COMMANDS.get(3), "n2"),
                 new MetaRequest.AwaitRevision(17),
-                new MetaRequest.StepDown(Samples.group(7), "n2"),
+                new MetaRequest.StepDown(Samples.group(7), new Successor("n2", List.of("ssd"))),
                 new MetaRequest.CurrentRevision());
         for (MetaRequest request : requests) {
             assertThat(CallCodec.decodeRequest(CallCodec.encode(request))).isEqualTo(request);

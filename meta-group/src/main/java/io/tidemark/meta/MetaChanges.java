@@ -1,0 +1,180 @@
+package io.tidemark.meta;
+
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.command.MetaRequest;
+import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.WantedConsumer;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Turns what clients ask for by name into commands, which this node's member brings to the meta group. Any thread. */
+final class MetaChanges implements MetaClient {
+    private final MetaGroup member;
+    private final RandomGenerator random;
+
+    MetaChanges(MetaGroup member, RandomGenerator random) {
+        this.member = member;
+        this.random = random;
+    }
+
+    @Override
+    public MetaImage image() {
+        return member.image();
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return member.isCurrent();
+    }
+
+    @Override
+    public CompletableFuture<Long> caughtUp() {
+        return member.caughtUp();
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams) {
+        String id = randomId();
+        return member.submit(once(
+                id,
+                new MetaCommand.CreateStream(
+                        new StreamId(id), randomGroup(), List.of(), account, config, maxStreams, null)));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
+        return onStream(
+                account,
+                config.name(),
+                stream -> member.submit(once(randomId(), new MetaCommand.UpdateStream(stream.id(), config))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> movePeer(String account, String stream, String node) {
+        String id = randomId();
+        return onStream(
+                account,
+                stream,
+                found -> member.submit(once(
+                        id,
+                        new MetaCommand.PlaceStream(found.id(), found.config(), List.of(), 0, node, randomGroup()))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> stepDown(GroupId led, PeerId leader, Successor wanted) {
+        return member.ask(leader, new MetaRequest.StepDown(led, wanted)).thenApply(response -> {
+            if (response instanceof MetaResponse.Unavailable unavailable) {
+                throw unavailable.exception();
+            }
+            return ((MetaResponse.Replied) response).reply();
+        });
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> stepDown(Successor wanted) {
+        PeerId leader = member.leader();
+        return leader == null
+                ? CompletableFuture.failedFuture(new UnavailableException(Reason.NOT_LEADER, "no meta leader"))
+                : stepDown(MetaGroup.groupId(image().clusterId()), leader, wanted);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> removeNode(PeerId node) {
+        return member.submit(new MetaCommand.RemoveNode(node));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteStream(String account, String stream) {
+        // A copy that came second would find nothing: the next stream of that name would be taken for the one meant.
+        return onStream(
+                account, stream, found -> member.submit(once(randomId(), new MetaCommand.DeleteStream(found.id()))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> putConsumer(
+            String account,
+            String stream,
+            ConsumerConfig config,
+            MetaCommand.PutConsumer.Action action,
+            int maxConsumers,
+            long seenRevision) {
+        String id = randomId();
+        return onStream(
+                account,
+                stream,
+                found -> member.submit(once(
+                        id, new MetaCommand.PutConsumer(found.id(), id, config, action, maxConsumers, seenRevision))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteConsumer(String account, String stream, String consumer) {
+        return onStream(
+                account,
+                stream,
+                found -> resolved(
+                        () -> image().stream(found.number())
+                                .flatMap(now ->
+                                        Optional.ofNullable(now.consumers().get(consumer)))
+                                .map(WantedConsumer::id),
+                        JetStreamApiError.CONSUMER_NOT_FOUND,
+                        id -> member.submit(new MetaCommand.DeleteConsumer(found.id(), id, 0))));
+    }
+
+    private CompletableFuture<MetaReply> onStream(
+            String account, String name, Function<StreamAssignment, CompletableFuture<MetaReply>> step) {
+        return resolved(() -> image().stream(account, name), JetStreamApiError.STREAM_NOT_FOUND, step);
+    }
+
+    /**
+     * Takes the step with what the image shows under a name. Where it shows nothing, or what it shows is gone, the image may
+     * be behind: it is brought up to date, once, and asked again.
+     */
+    private <T> CompletableFuture<MetaReply> resolved(
+            Supplier<Optional<T>> lookup, JetStreamApiError missing, Function<T, CompletableFuture<MetaReply>> step) {
+        Optional<T> known = lookup.get();
+        if (known.isEmpty()) {
+            return caughtUp().thenCompose(ignored -> lookup.get().map(step).orElseGet(() -> refused(missing)));
+        }
+        return step.apply(known.get()).thenCompose(reply -> {
+            if (!reply.isRefusedWith(missing)) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            return caughtUp().thenCompose(ignored -> {
+                Optional<T> newer = lookup.get();
+                return newer.isPresent() && !newer.equals(known) ? step.apply(newer.get()) : refused(missing);
+            });
+        });
+    }
+
+    /** For a command that would do something else if it came again later. */
+    private MetaCommand once(String id, MetaCommand command) {
+        return new MetaCommand.Once(id, image().revision(), command);
+    }
+
+    private GroupId randomGroup() {
+        return new GroupId(new UUID(random.nextLong(), random.nextLong()));
+    }
+
+    private String randomId() {
+        return String.format("%016x%016x", random.nextLong(), random.nextLong());
+    }
+
+    private static CompletableFuture<MetaReply> refused(JetStreamApiError error) {
+        return CompletableFuture.completedFuture(new MetaReply.Refused(Rejected.of(error)));
+    }
+}
