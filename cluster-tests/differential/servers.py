@@ -1,7 +1,9 @@
-"""Servers that a comparison starts itself."""
+"""Servers that a comparison starts itself, and the verdict on their answers."""
 
+import contextlib
 import socket
 import subprocess
+import sys
 import time
 
 START_SECONDS = 120
@@ -40,3 +42,40 @@ def stop(processes):
         process.terminate()
     for process in processes:
         process.wait(STOP_SECONDS)
+
+
+@contextlib.contextmanager
+def cluster(server, directory, settings):
+    """Runs a node with JetStream for each name, with its further settings; gives their client ports and their processes."""
+    ports = free_ports(2 * len(settings))
+    clients, links = ports[::2], ports[1::2]
+    routes = ", ".join(f"nats://127.0.0.1:{port}" for port in links)
+    started = []
+    try:
+        for (name, more), client, link in zip(settings.items(), clients, links):
+            config = (
+                f"listen: 127.0.0.1:{client}\nserver_name: {name}\njetstream {{ store_dir: {directory}/{name} }}\n"
+                f"cluster {{ name: compared, listen: 127.0.0.1:{link}, routes: [{routes}] }}\n{more}\n"
+            )
+            started.append(start(server, directory, name, config))
+        yield clients, started
+    except AssertionError:
+        for log in sorted(directory.glob("*.log")):
+            print(log.name, *log.read_text().splitlines()[-20:], sep="\n  ")
+        raise
+    finally:
+        stop(started)
+
+
+def report(right, others):
+    """Prints where the answers in each role differ from upstream's, then the counts, and exits."""
+    passed = failed = 0
+    for role, seen in others.items():
+        for what, expected in right.items():
+            if seen[what] == expected:
+                passed += 1
+            else:
+                failed += 1
+                print(f"as {role}, {what}:\n  upstream {expected}\n  other    {seen[what]}")
+    print(f"{passed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)

@@ -359,7 +359,8 @@ final class JetStreamPages {
                 cluster == null ? "" : cluster.name(),
                 ClusterViews.groupName(one.stream),
                 config.authorization().systemAccount(),
-                one.group.status());
+                one.group.status(),
+                one.stream.replicas());
     }
 
     private void consumers(Json json, Hosted one, @Nullable ConsumerStatuses found, Detail detail) {

@@ -10,11 +10,13 @@ import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.leader.Reservations;
 import io.tidemark.meta.leader.SharedGroups;
 import io.tidemark.meta.leader.Takeover;
+import io.tidemark.meta.state.MetaTables;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.storage.View;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.StoreLimits;
@@ -22,6 +24,7 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamPlacement;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -86,10 +89,8 @@ final class CommandIntake {
             return now(new MetaResponse.Replied(
                     new MetaReply.Refused(StoreLimits.exceeded(update.config().storage()))));
         }
-        if (command.unwrapped() instanceof MetaCommand.UpdateStream update && isMoved(update)) {
-            MetaCommand place =
-                    new MetaCommand.PlaceStream(update.id(), update.config(), List.of(), 0, "", randomGroup());
-            return propose(member, command instanceof MetaCommand.Once once ? once.with(place) : place, asker);
+        if (command.unwrapped() instanceof MetaCommand.UpdateStream update) {
+            return updated(member, command, update);
         }
         if (command.unwrapped() instanceof MetaCommand.PlaceStream place) {
             return placed(member, command, place);
@@ -116,6 +117,15 @@ final class CommandIntake {
         if (peers.isEmpty()) {
             return now(new MetaResponse.Replied(new MetaReply.Refused(tooFewNodes(create.config()))));
         }
+        GroupId joins = SharedGroups.choose(image(), live(), heeded(create.config()), peers.get(), policy)
+                .orElse(null);
+        boolean needsGroup = joins == null
+                && image().stream(create.account(), create.config().name()).isEmpty();
+        Optional<Rejected> full =
+                needsGroup ? SharedGroups.refuseAnother(image(), peers.get(), policy) : Optional.empty();
+        if (full.isPresent()) {
+            return refusal(full.get());
+        }
         MetaCommand placed = new MetaCommand.CreateStream(
                 create.id(),
                 create.group(),
@@ -123,16 +133,25 @@ final class CommandIntake {
                 create.account(),
                 create.config(),
                 create.maxStreams(),
-                SharedGroups.choose(image(), live(), heeded(create.config()), peers.get(), policy)
-                        .orElse(null));
+                joins);
         return proposed(member, command instanceof MetaCommand.Once once ? once.with(placed) : placed);
     }
 
-    private boolean isMoved(MetaCommand.UpdateStream update) {
-        return find(update.id())
-                .filter(stream -> stream.config().replicas() != update.config().replicas()
-                        || !stream.config().placement().equals(update.config().placement()))
-                .isPresent();
+    private CompletableFuture<MetaResponse> updated(
+            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.UpdateStream update) {
+        StreamConfig next = update.config();
+        StreamConfig before = find(update.id()).map(StreamAssignment::config).orElse(next);
+        boolean scales = next.replicas() != before.replicas();
+        StreamPlacement placement = heeded(next).placement();
+        boolean relocates = !placement.equals(before.placement()) && !placement.equals(StreamPlacement.ANYWHERE);
+        if (scales && relocates) {
+            return refusal(JetStreamApiError.MOVE_AND_SCALE.rejected());
+        }
+        if (!scales && !relocates) {
+            return proposed(member, command);
+        }
+        Move.Wish wish = new Move.Wish(scales ? Move.Cause.SCALE : Move.Cause.RELOCATION, "");
+        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, wish));
     }
 
     private CompletableFuture<MetaResponse> placed(
@@ -141,24 +160,70 @@ final class CommandIntake {
         if (stream == null) {
             return refusal(JetStreamApiError.STREAM_NOT_FOUND.rejected());
         }
-        if (stream.replicas().isMoving()) {
-            return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.NOT_HOSTED, "the stream's replicas are being moved already"));
+        if (command instanceof MetaCommand.Once once && isDone(member, once)) {
+            // Apply knows the answer. Judged here, the copy would be refused for the move that it has begun itself.
+            return proposed(member, once);
         }
-        Optional<List<PeerId>> peers =
-                Placement.change(image(), live(), stream, heeded(place.config()), place.leaving(), policy);
-        if (peers.isEmpty() && !place.leaving().isEmpty()) {
-            return refusal(JetStreamApiError.PEER_REMAP.rejected());
+        Move.Wish wish = place.wish();
+        Move move = stream.replicas().move();
+        Optional<JetStreamApiError> conflict = move == null ? Optional.empty() : move.refuse(wish.cause());
+        if (conflict.isPresent()) {
+            return refusal(conflict.get().rejected());
         }
-        if (peers.isEmpty() && mayGather(place.config())) {
-            return notYet(place.config());
+        if (stream.replicas().isDiverted() || move == null && stream.replicas().areMembersChanging()) {
+            return stillMoving();
         }
-        if (peers.isEmpty()) {
-            return refusal(tooFewNodes(place.config()));
+        StreamConfig config = Objects.requireNonNullElse(place.config(), stream.config());
+        List<PeerId> peers = Placement.change(image(), live(), stream, heeded(config), wish, policy)
+                .orElse(null);
+        if (peers == null) {
+            return noPeers(stream, config, wish);
+        }
+        GroupId apart = wish.cause() == Move.Cause.WHOLE_GROUP ? null : randomGroup();
+        boolean needsGroup = apart != null
+                && image().streams().in(stream.group()).size() > 1
+                && !Set.copyOf(peers).equals(Set.copyOf(stream.peers()));
+        Optional<Rejected> full = needsGroup ? SharedGroups.refuseAnother(image(), peers, policy) : Optional.empty();
+        if (full.isPresent()) {
+            return refusal(full.get());
         }
         MetaCommand complete = new MetaCommand.PlaceStream(
-                place.id(), place.config(), peers.get(), stream.replicas().revision(), place.leaving(), place.apart());
-        return proposed(member, command instanceof MetaCommand.Once once ? once.with(complete) : complete);
+                place.id(), place.config(), peers, stream.replicas().revision(), wish, apart);
+        return proposed(member, command instanceof MetaCommand.Once once ? once.with(complete) : complete)
+                .thenCompose(response -> isOvertaken(response) ? stillMoving() : now(response));
+    }
+
+    private static boolean isDone(Group<MetaCommand, MetaReply> member, MetaCommand.Once command) {
+        try (View view = member.localView()) {
+            return MetaTables.wasDone(view, command);
+        }
+    }
+
+    /** Whether apply found other replicas than those that the peers were chosen for. */
+    private static boolean isOvertaken(MetaResponse response) {
+        return response instanceof MetaResponse.Replied replied
+                && replied.reply().isRefusedWith(JetStreamApiError.NO_SUITABLE_PEERS);
+    }
+
+    private CompletableFuture<MetaResponse> noPeers(StreamAssignment stream, StreamConfig config, Move.Wish wish) {
+        boolean isOneFreeSoon = stream.replicas().healing().entrySet().stream()
+                .anyMatch(peer -> peer.getValue() == Replicas.Healing.RETIRED
+                        && live().contains(peer.getKey().node()));
+        if (isOneFreeSoon) {
+            return stillMoving();
+        }
+        if (wish.leaving().isEmpty()) {
+            return mayGather(config) ? notYet(config) : refusal(tooFewNodes(config));
+        }
+        return refusal(
+                wish.cause() == Move.Cause.RELOCATION
+                        ? tooFewNodes(config.withPlacement(config.placement().and(wish.tags())))
+                        : JetStreamApiError.PEER_REMAP.rejected());
+    }
+
+    private static CompletableFuture<MetaResponse> stillMoving() {
+        return CompletableFuture.failedFuture(
+                new UnavailableException(Reason.NOT_HOSTED, "the stream's replicas are being moved or repaired"));
     }
 
     private static CompletableFuture<MetaResponse> notYet(StreamConfig config) {

@@ -65,14 +65,17 @@ final class MetaChanges implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> movePeer(String account, String stream, String node) {
-        String id = randomId();
+    public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
         return onStream(
                 account,
                 stream,
-                found -> member.submit(once(
-                        id,
-                        new MetaCommand.PlaceStream(found.id(), found.config(), List.of(), 0, node, randomGroup()))));
+                found -> member.submit(once(randomId(), new MetaCommand.PlaceStream(found.id(), null, wish))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> cancelMove(String account, String stream) {
+        return onStream(
+                account, stream, found -> member.submit(once(randomId(), new MetaCommand.CancelMove(found.id()))));
     }
 
     @Override

@@ -30,8 +30,11 @@ public interface MetaClient {
     /** Checks the change against what is there, and applies it. */
     CompletableFuture<MetaReply> updateStream(String account, StreamConfig config);
 
-    /** Takes a node out of those that carry the stream, and another one in. */
-    CompletableFuture<MetaReply> movePeer(String account, String stream, String node);
+    /** Has other nodes carry the stream; answered once that has begun. */
+    CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish);
+
+    /** See {@link MetaCommand.CancelMove}. */
+    CompletableFuture<MetaReply> cancelMove(String account, String stream);
 
     /** Has a group's leader hand over its lead. */
     CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, Successor wanted);

@@ -10,6 +10,7 @@ import io.tidemark.stream.model.WantedConsumers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -58,6 +59,12 @@ public record MetaImage(
         return number <= lastStreamNumber && !streams.containsKey(number);
     }
 
+    /** Whether the node belongs to the cluster with this very store. */
+    public boolean isMember(PeerId peer) {
+        NodeEntry node = nodes.get(peer.node());
+        return node != null && node.raft().id().equals(peer);
+    }
+
     /** The account's streams, sorted by name. */
     public Collection<StreamAssignment> streams(String account) {
         return streams.of(account).values();
@@ -87,6 +94,17 @@ public record MetaImage(
             List<String> tags) {
         public NodeEntry {
             tags = List.copyOf(tags);
+        }
+
+        /** Whether it has all of these tags, and none of those with {@code !} in front, in whatever letters. */
+        public boolean hasTags(List<String> wanted) {
+            return wanted.stream().allMatch(this::hasTag);
+        }
+
+        /** See {@link #hasTags}. */
+        public boolean hasTag(String wanted) {
+            String tag = wanted.toLowerCase(Locale.ROOT);
+            return tag.startsWith("!") ? !tags.contains(tag.substring(1)) : tags.contains(tag);
         }
 
         /** The same, voting or listening. */

@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the meta group's last change to any of this: who acts on it names it, and is refused where it is
  *     another by then
  * @param former the group that the stream is leaving: the founders begin with what that one holds of it; null once they have
+ * @param move null where no peers change, or those of a whole group do
  */
 public record Replicas(
         List<PeerId> peers,
         List<PeerId> founders,
         Map<PeerId, Healing> healing,
         long revision,
-        @Nullable GroupId former) {
+        @Nullable GroupId former,
+        @Nullable Move move) {
     public Replicas {
         peers = List.copyOf(peers);
         founders = List.copyOf(founders);
@@ -61,12 +63,12 @@ public record Replicas(
 
     /** A group that is to be formed. */
     public static Replicas founding(List<PeerId> peers, long revision) {
-        return new Replicas(peers, peers, Map.of(), revision, null);
+        return new Replicas(peers, peers, Map.of(), revision, null, null);
     }
 
     /** A group of the same peers that is to be formed with a stream of this one, which is the {@code former} one. */
     public Replicas apart(GroupId leaving, long atRevision) {
-        return new Replicas(peers, peers, Map.of(), atRevision, leaving);
+        return new Replicas(peers, peers, Map.of(), atRevision, leaving, null);
     }
 
     /**
@@ -76,7 +78,7 @@ public record Replicas(
     public Replicas settled() {
         List<PeerId> begun =
                 founders.stream().filter(peer -> !healing.containsKey(peer)).toList();
-        return new Replicas(peers, begun, healing, revision, null);
+        return new Replicas(peers, begun, healing, revision, null, move);
     }
 
     /** Whether the peer's copy is lost or damaged. */
@@ -114,10 +116,30 @@ public record Replicas(
         return holders;
     }
 
-    /** Whether peers are on their way in or out. */
+    /** Whether peers are on their way in or out, or one that is out has yet to drop its copy. */
     public boolean isMoving() {
-        return healing.values().stream()
-                .anyMatch(phase -> phase == Healing.JOINING || phase == Healing.RETIRING || phase == Healing.RETIRED);
+        return areMembersChanging() || healing.containsValue(Healing.RETIRED);
+    }
+
+    /** Whether peers are on their way in or out. One that is out doesn't count: it may be away for ever. */
+    public boolean areMembersChanging() {
+        return isDiverted() || healing.containsValue(Healing.JOINING) || healing.containsValue(Healing.RETIRING);
+    }
+
+    /** Whether the group's leader is to halt the move: see {@link Move}. */
+    public boolean isDiverted() {
+        return move != null && !move.divertedTo().isEmpty();
+    }
+
+    /** The peers once the move is over. */
+    public List<PeerId> destination() {
+        return move != null && isDiverted() ? move.divertedTo() : peers;
+    }
+
+    /** The same as part of that move, which is forgotten where it is over. */
+    public Replicas during(@Nullable Move present, long atRevision) {
+        Replicas next = new Replicas(peers, founders, healing, atRevision, former, present);
+        return next.areMembersChanging() ? next : new Replicas(peers, founders, healing, atRevision, former, null);
     }
 
     /** With other peers: new ones come in before old ones go. */
@@ -136,7 +158,7 @@ public record Replicas(
                 phases.put(peer, healing.get(peer) == Healing.RETIRED ? Healing.RETIRED : Healing.RETIRING);
             }
         }
-        return new Replicas(next, founders, phases, atRevision, former);
+        return new Replicas(next, founders, phases, atRevision, former, move);
     }
 
     /**
@@ -151,14 +173,14 @@ public record Replicas(
         if (!peers.contains(peer) || seen != revision || phase == Healing.REMOVING || phase == Healing.REMOVED) {
             return Optional.of("the replicas have changed since");
         }
-        if (isMoving()) {
+        if (areMembersChanging()) {
             return Optional.of("the stream is being moved");
         }
         Replicas without = with(peer, Healing.REMOVING, seen);
         if (without.hasLostMajority()) {
             return Optional.of("no majority of the stream's copies would be left");
         }
-        return without.healing.size() > 1
+        return peers.stream().filter(without::isHealing).count() > 1
                 ? Optional.of("another copy of the stream is being repaired")
                 : Optional.empty();
     }
@@ -170,14 +192,14 @@ public record Replicas(
         } else {
             next.put(peer, phase);
         }
-        return new Replicas(peers, founders, next, atRevision, former);
+        return new Replicas(peers, founders, next, atRevision, former, move).during(move, atRevision);
     }
 
     /** With the node's new incarnation, which has nothing, in the place of the old one. */
     public Replicas replaced(PeerId old, PeerId successor, long atRevision) {
         List<PeerId> next =
                 peers.stream().map(peer -> peer.equals(old) ? successor : peer).toList();
-        return new Replicas(next, founders, healing, atRevision, former)
+        return new Replicas(next, founders, healing, atRevision, former, move)
                 .with(old, null, atRevision)
                 .with(successor, Healing.STAGING, atRevision);
     }

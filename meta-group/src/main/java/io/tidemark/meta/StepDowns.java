@@ -10,7 +10,6 @@ import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.stream.model.JetStreamApiError;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Hands the lead of a group over where an operator asks for it. Refusals are worded as those of nats-server. */
@@ -39,8 +38,7 @@ final class StepDowns {
             return peer.node().equals(wanted.preferred());
         }
         NodeEntry node = image.nodes().get(peer.node());
-        return node != null
-                && wanted.tags().stream().allMatch(tag -> node.tags().contains(tag.toLowerCase(Locale.ROOT)));
+        return node != null && node.hasTags(wanted.tags());
     }
 
     private static String whyNone(GroupStatus status, PeerId leader, String preferred) {

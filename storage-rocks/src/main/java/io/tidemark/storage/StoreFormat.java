@@ -15,14 +15,15 @@ import java.util.Properties;
  * 3   members transfer what differs; changes to a range may be half made, and the next start finishes them
  *     groups hold several streams, which come and go
  * 4   subjects with one or two messages have no rows for their blocks
+ * 5   moves of streams keep where they came from, and can be diverted
  * </pre>
  */
 public final class StoreFormat {
     /** What this build writes. */
-    public static final int CURRENT = 4;
+    public static final int CURRENT = 5;
 
     /** The oldest format whose builds understand what this build writes. */
-    private static final int LOWEST_READER = 4;
+    private static final int LOWEST_READER = 5;
 
     private static final String FILE = "format";
 

@@ -22,10 +22,10 @@ class StoreFormatTest {
     @Test
     void directoryWithoutAFormatGetsThisBuilds() throws IOException {
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=4\nlowest_reader=4\n");
+        assertThat(text()).isEqualTo("format=5\nlowest_reader=5\n");
 
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=4\nlowest_reader=4\n");
+        assertThat(text()).isEqualTo("format=5\nlowest_reader=5\n");
     }
 
     @Test
@@ -36,7 +36,7 @@ class StoreFormatTest {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("has format 9")
                 .hasMessageContaining("format 7 and later")
-                .hasMessageContaining("this build has format 4");
+                .hasMessageContaining("this build has format 5");
         assertThat(text()).startsWith("format=9");
     }
 

@@ -17,17 +17,21 @@ import java.util.function.Function;
 /**
  * A request to one of the API's operations, understood as far as its subject goes.
  *
+ * @param account whose streams it is about: the asker's, unless the subject names another one
  * @param arguments the subject's tokens behind the operation's name
  * @param frames of the loop that the request came from
  */
 record ApiCall(
         ApiOperation operation,
         ApiRequest request,
+        String account,
         List<String> arguments,
         AccountLimits limits,
         FrameOperations frames) {
-    String account() {
-        return request.account();
+    /** The same for the account that the first argument names, with the arguments behind it. */
+    ApiCall inNamedAccount() {
+        return new ApiCall(
+                operation, request, arguments.get(0), arguments.subList(1, arguments.size()), limits, frames);
     }
 
     /** Most operations' first argument. */

@@ -41,7 +41,7 @@ public final class ApiRouter {
     private final Map<String, String> accountHashes = AckBatcher.newAccountHashes();
     private final Map<String, ApiOperation> operations = new HashMap<>();
 
-    /** Operations that only the system account may ask for, by subject. */
+    /** Operations of the system account, by verb. */
     private final Map<String, ApiOperation> systemOperations = new HashMap<>();
 
     public ApiRouter(ApiServices services) {
@@ -54,8 +54,9 @@ public final class ApiRouter {
         this.consumers = new ConsumerApi(services, index, descriptions, advisories);
         this.messages = new MessageApi(services, index);
         this.backups = new BackupApi(services, index, descriptions, advisories);
-        this.clusters = new ClusterApi(services, index, descriptions);
+        this.clusters = new ClusterApi(services, index, descriptions, streams);
         register();
+        registerSystem();
     }
 
     /** One for each event loop, used only there. */
@@ -113,7 +114,7 @@ public final class ApiRouter {
         register("STREAM.RESTORE", 1, 1, "stream_restore_response", ErrorFields.DELIVER_SUBJECT, backups::restore);
         register("STREAM.PEER.REMOVE", 1, 1, "stream_remove_peer_response", ErrorFields.NONE, clusters::removePeer);
         register("STREAM.PEER.EVACUATE", 1, 1, "stream_evacuate_peer_response", ErrorFields.NONE, clusters::removePeer);
-        register("STREAM.CANCEL_MOVE", 1, 1, "stream_cancel_move_response", ErrorFields.NONE, streams::cancelMove);
+        register("STREAM.CANCEL_MOVE", 1, 1, "stream_cancel_move_response", ErrorFields.NONE, clusters::cancelMove);
         register(
                 "STREAM.LEADER.STEPDOWN",
                 1,
@@ -149,24 +150,47 @@ public final class ApiRouter {
                 "consumer_leader_stepdown_response",
                 ErrorFields.NONE,
                 clusters::stepDown);
-        systemOperations.put(
-                "META.LEADER.STEPDOWN",
-                new ApiOperation(
-                        "META.LEADER.STEPDOWN",
-                        0,
-                        0,
-                        "meta_leader_stepdown_response",
-                        ErrorFields.NONE,
-                        clusters::stepDownMeta));
-        systemOperations.put(
-                "SERVER.REMOVE",
-                new ApiOperation(
-                        "SERVER.REMOVE",
-                        0,
-                        0,
-                        "meta_server_remove_response",
-                        ErrorFields.NONE,
-                        clusters::removeServer));
+    }
+
+    /** Without a cluster nats-server is silent on those that need one. */
+    private void registerSystem() {
+        registerSystem(
+                "ACCOUNT.PURGE",
+                1,
+                "account_purge_response",
+                current(call -> streams.deleteAll(call.inNamedAccount())));
+        if (services.server().isClustered()) {
+            registerSystem("META.LEADER.STEPDOWN", 0, "meta_leader_stepdown_response", current(clusters::stepDownMeta));
+            registerSystem("META.RESCUE", 0, "meta_rescue_response", clusters::rescue);
+            registerSystem("SERVER.REMOVE", 0, "meta_server_remove_response", current(clusters::removeServer));
+            registerSystem("SERVER.EVACUATE", 0, "meta_server_evacuate_response", current(clusters::evacuateServer));
+            registerSystem("ACCOUNT.STREAM.MOVE", 2, "stream_update_response", inNamedAccount(clusters::move));
+            registerSystem(
+                    "ACCOUNT.STREAM.CANCEL_MOVE",
+                    2,
+                    "stream_cancel_move_response",
+                    inNamedAccount(clusters::cancelMove));
+        }
+    }
+
+    private void registerSystem(String verb, int arguments, String type, Operation operation) {
+        systemOperations.put(verb, new ApiOperation(verb, arguments, arguments, type, ErrorFields.NONE, operation));
+    }
+
+    private Operation inNamedAccount(Operation operation) {
+        return current(call -> {
+            ApiCall named = call.inNamedAccount();
+            boolean isKnown = services.accounts().limits(named.account()) != null
+                    || !index.all(named.account()).isEmpty();
+            return isKnown ? operation.answer(named) : call.refused(JetStreamApiError.ACCOUNT_NOT_FOUND);
+        });
+    }
+
+    /** The system account may ask for all of its operations; another one only for moves of its own streams. */
+    private boolean mayAsk(ApiCall call) {
+        return services.accounts().isSystem(call.account())
+                || call.operation().verb().startsWith("ACCOUNT.STREAM.")
+                        && call.inNamedAccount().account().equals(call.account());
     }
 
     private void register(String verb, int min, int max, String type, ErrorFields errorFields, Operation operation) {
@@ -182,17 +206,20 @@ public final class ApiRouter {
         if (tokens.size() >= 3 && startsWith(tokens, "DIRECT", "GET")) {
             return messages.direct(request, tokens.get(2), tokens.subList(3, tokens.size()), isLevelTooHigh);
         }
-        ApiOperation system = systemOperations.get(String.join(".", tokens));
-        if (system != null
-                && services.server().isClustered()
-                && services.accounts().isSystem(request.account())) {
-            ApiCall call = new ApiCall(system, request, List.of(), NO_LIMITS, frames);
-            whenCurrent(call)
-                    .whenComplete(
-                            (answered, failure) -> finish(call, failure == null ? answered : failed(call, failure)));
+        ApiOperation system = operation(systemOperations, tokens);
+        if (system != null) {
+            List<String> arguments = tokens.subList(system.verbTokens(), tokens.size());
+            ApiCall call = new ApiCall(system, request, request.account(), arguments, NO_LIMITS, frames);
+            if (mayAsk(call)) {
+                finish(
+                        call,
+                        isLevelTooHigh
+                                ? call.refused(JetStreamApiError.REQUIRED_API_LEVEL)
+                                : system.operation().answer(call));
+            }
             return Handling.HANDLED;
         }
-        ApiOperation operation = operation(tokens);
+        ApiOperation operation = operation(operations, tokens);
         if (operation != null) {
             List<String> arguments = tokens.subList(operation.verbTokens(), tokens.size());
             answer(request, operation, arguments, frames, isLevelTooHigh);
@@ -201,7 +228,7 @@ public final class ApiRouter {
         return Handling.HANDLED;
     }
 
-    private @Nullable ApiOperation operation(List<String> tokens) {
+    private static @Nullable ApiOperation operation(Map<String, ApiOperation> operations, List<String> tokens) {
         for (int size = 1; size <= Math.min(LONGEST_VERB, tokens.size()); size++) {
             ApiOperation operation = operations.get(String.join(".", tokens.subList(0, size)));
             if (operation != null) {
@@ -223,6 +250,7 @@ public final class ApiRouter {
         ApiCall call = new ApiCall(
                 isSystems ? operation.forSystem() : operation,
                 request,
+                request.account(),
                 arguments,
                 limits == null ? NO_LIMITS : limits,
                 frames);
@@ -232,8 +260,14 @@ public final class ApiRouter {
         } else if (isLevelTooHigh) {
             answer = call.refused(JetStreamApiError.REQUIRED_API_LEVEL);
         } else {
-            answer = services.meta().isCurrent() ? confirmed(call) : whenCurrent(call);
+            answer = services.meta().isCurrent()
+                    ? confirmed(call)
+                    : current(operation.operation()).answer(call);
         }
+        finish(call, answer);
+    }
+
+    private void finish(ApiCall call, CompletableFuture<ApiAnswer> answer) {
         answer.whenComplete((answered, failure) -> finish(call, failure == null ? answered : failed(call, failure)));
     }
 
@@ -255,11 +289,9 @@ public final class ApiRouter {
                         : done(answer));
     }
 
-    /** For a node that has just started: what it remembers of streams and consumers may be old. */
-    private CompletableFuture<ApiAnswer> whenCurrent(ApiCall call) {
-        return services.meta()
-                .caughtUp()
-                .thenCompose(revision -> call.operation().operation().answer(call));
+    /** The operation, done once this node's picture of what exists is as new as the meta leader's. */
+    private Operation current(Operation operation) {
+        return call -> services.meta().caughtUp().thenCompose(revision -> operation.answer(call));
     }
 
     private static CompletableFuture<ApiAnswer> done(ApiAnswer answer) {

@@ -2,7 +2,9 @@ package io.tidemark.gateway.api;
 
 import io.tidemark.gateway.json.ClusterRequestJson;
 import io.tidemark.gateway.json.ClusterRequestJson.ClusterRequest;
+import io.tidemark.gateway.json.ClusterRequestJson.MoveRequest;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
@@ -19,11 +21,13 @@ final class ClusterApi {
     private final ApiServices services;
     private final StreamIndex index;
     private final Descriptions descriptions;
+    private final StreamApi streams;
 
-    ClusterApi(ApiServices services, StreamIndex index, Descriptions descriptions) {
+    ClusterApi(ApiServices services, StreamIndex index, Descriptions descriptions, StreamApi streams) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
+        this.streams = streams;
     }
 
     /** A stream and its consumers have one leader: a consumer's steps down with it. */
@@ -68,9 +72,47 @@ final class ClusterApi {
                     .map(PeerId::node)
                     .filter(node -> isNamed(node, request.peer()))
                     .findFirst()
-                    .map(node -> services.meta().movePeer(call.account(), call.streamName(), node))
+                    .map(node -> services.meta()
+                            .move(call.account(), call.streamName(), new Move.Wish(Move.Cause.PEER_REMOVAL, node)))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER));
         });
+    }
+
+    /** Has another node carry the stream in the place of the one that is named, or else of its first. */
+    CompletableFuture<ApiAnswer> move(ApiCall call) {
+        return call.with(ClusterRequestJson.readMove(call.body()), request -> {
+            StreamAssignment stream = index.find(call.account(), call.streamName());
+            if (stream == null) {
+                return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
+            }
+            if (!request.server().isEmpty() && !namesMember(request)) {
+                return call.refused(JetStreamApiError.SERVER_NOT_MEMBER);
+            }
+            return stream.replicas().destination().stream()
+                    .map(PeerId::node)
+                    .filter(node -> request.server().isEmpty() || node.equals(request.server()))
+                    .findFirst()
+                    .map(node -> new Move.Wish(Move.Cause.RELOCATION, node, request.tags()))
+                    .map(wish -> services.meta().move(call.account(), call.streamName(), wish))
+                    .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER))
+                    .thenCompose(reply -> streams.updated(call, reply));
+        });
+    }
+
+    private boolean namesMember(MoveRequest request) {
+        return services.meta().image().nodes().containsKey(request.server())
+                && services.server().isIn(request.cluster())
+                && (request.domain().isEmpty()
+                        || request.domain().equals(services.server().domain()));
+    }
+
+    CompletableFuture<ApiAnswer> cancelMove(ApiCall call) {
+        if (!services.server().isClustered()) {
+            return call.refused(JetStreamApiError.CLUSTERING_REQUIRED);
+        }
+        return services.meta()
+                .cancelMove(call.account(), call.streamName())
+                .thenCompose(reply -> streams.updated(call, reply));
     }
 
     /** For the system account. */
@@ -85,14 +127,43 @@ final class ClusterApi {
 
     /** For the system account: the node is gone for good, and others take over what it carried. */
     CompletableFuture<ApiAnswer> removeServer(ApiCall call) {
+        return ofServer(call, services.meta()::removeNode);
+    }
+
+    /**
+     * For the system account: others take over what the node carries, and it stays in the cluster. A group for which there is
+     * no other node stays, and the answer is its refusal.
+     */
+    CompletableFuture<ApiAnswer> evacuateServer(ApiCall call) {
+        return ofServer(call, node -> {
+            Move.Wish wish = new Move.Wish(Move.Cause.WHOLE_GROUP, node.node());
+            return services.meta().image().streams().groups().stream()
+                    .map(group -> group.iterator().next())
+                    .filter(stream -> stream.replicas().destination().contains(node))
+                    .map(stream -> services.meta()
+                            .move(stream.account(), stream.config().name(), wish))
+                    .reduce(
+                            CompletableFuture.completedFuture(new MetaReply.Done(0)),
+                            (all, next) -> all.thenCombine(
+                                    next, (one, other) -> one instanceof MetaReply.Refused ? one : other));
+        });
+    }
+
+    /** For the system account. A minority can't know what a majority has committed, so it is never made one. */
+    CompletableFuture<ApiAnswer> rescue(ApiCall call) {
+        return call.refused(JetStreamApiError.RESCUE_NOT_APPLIED.with("lowering the quorum is not supported"));
+    }
+
+    private CompletableFuture<ApiAnswer> ofServer(ApiCall call, Function<PeerId, CompletableFuture<MetaReply>> action) {
         return call.with(ClusterRequestJson.read(call.body()), request -> {
             String wanted = request.peerId().isEmpty() ? request.peer() : request.peerId();
             return services.meta().image().nodes().values().stream()
                     .filter(node -> isNamed(node.name(), wanted))
                     .findFirst()
-                    .map(node ->
-                            services.meta().removeNode(node.raft().id()).thenCompose(reply -> answered(call, reply)))
-                    .orElseGet(() -> call.refused(JetStreamApiError.SERVER_NOT_MEMBER));
+                    .map(node -> action.apply(node.raft().id()))
+                    .orElseGet(() -> refused(
+                            call.isBodyEmpty() ? JetStreamApiError.BAD_REQUEST : JetStreamApiError.SERVER_NOT_MEMBER))
+                    .thenCompose(reply -> answered(call, reply));
         });
     }
 

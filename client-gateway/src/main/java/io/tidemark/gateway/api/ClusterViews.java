@@ -56,7 +56,12 @@ public final class ClusterViews {
 
     /** Shows a lone server's name too. */
     ClusterView always(@Nullable StreamAssignment stream, GroupStatus group) {
-        return new ClusterView(server.clusterName(), stream == null ? "" : groupName(stream), TRAFFIC_ACCOUNT, group);
+        return new ClusterView(
+                server.clusterName(),
+                stream == null ? "" : groupName(stream),
+                TRAFFIC_ACCOUNT,
+                group,
+                stream == null ? null : stream.replicas());
     }
 
     /** Such as {@code S-R3F-1f3a9c02}: replicas, storage, the group's id. */

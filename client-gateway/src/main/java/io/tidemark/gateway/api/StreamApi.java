@@ -32,6 +32,7 @@ import java.util.function.BiConsumer;
 /** The API's operations on streams. */
 final class StreamApi {
     private static final int PURGE_STEPS_AT_ONCE = 4;
+    private static final int DELETES_AT_ONCE = 64;
 
     private final ApiServices services;
     private final StreamIndex index;
@@ -141,15 +142,34 @@ final class StreamApi {
         if (stream == null) {
             return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
         }
-        return services.meta().deleteStream(call.account(), call.streamName()).thenCompose(reply -> {
-            if (!(reply instanceof MetaReply.Done)) {
-                return call.refused(reply);
+        return delete(stream)
+                .thenCompose(reply -> reply instanceof MetaReply.Done
+                        ? CompletableFuture.completedFuture(call.success())
+                        : call.refused(reply));
+    }
+
+    /** For the system account: deletes all streams of the call's account, some at a time. */
+    CompletableFuture<ApiAnswer> deleteAll(ApiCall call) {
+        List<StreamAssignment> all = List.copyOf(index.all(call.account()));
+        CompletableFuture<Void> done = CompletableFuture.allOf();
+        for (int first = 0; first < all.size(); first += DELETES_AT_ONCE) {
+            List<StreamAssignment> some = all.subList(first, Math.min(all.size(), first + DELETES_AT_ONCE));
+            done = done.thenCompose(before ->
+                    CompletableFuture.allOf(some.stream().map(this::delete).toArray(CompletableFuture[]::new)));
+        }
+        return done.thenApply(gone -> call.success(json -> json.flag("initiated", true)));
+    }
+
+    private CompletableFuture<MetaReply> delete(StreamAssignment stream) {
+        String name = stream.config().name();
+        return services.meta().deleteStream(stream.account(), name).thenApply(reply -> {
+            if (reply instanceof MetaReply.Done) {
+                for (String consumer : new TreeSet<>(stream.consumers().keySet())) {
+                    advisories.consumerDeleted(stream.account(), name, consumer);
+                }
+                advisories.streamDeleted(stream.account(), name);
             }
-            for (String consumer : new TreeSet<>(stream.consumers().keySet())) {
-                advisories.consumerDeleted(call.account(), call.streamName(), consumer);
-            }
-            advisories.streamDeleted(call.account(), call.streamName());
-            return CompletableFuture.completedFuture(call.success());
+            return reply;
         });
     }
 
@@ -192,22 +212,6 @@ final class StreamApi {
         return first instanceof FrameOutcome.Purged one && second instanceof FrameOutcome.Purged other
                 ? new FrameOutcome.Purged(one.count() + other.count(), other.rest())
                 : first instanceof FrameOutcome.Purged ? second : first;
-    }
-
-    CompletableFuture<ApiAnswer> cancelMove(ApiCall call) {
-        if (!services.server().isClustered()) {
-            return call.refused(JetStreamApiError.CLUSTERING_REQUIRED);
-        }
-        StreamAssignment stream = index.find(call.account(), call.streamName());
-        if (stream == null) {
-            return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
-        }
-        return call.refused(
-                stream.replicas().isMoving()
-                        ? JetStreamApiError.STREAM_UPDATE.with(
-                                "cancelling a move is not supported yet: once it is over, "
-                                        + "another update of the stream leads back")
-                        : JetStreamApiError.RECONFIGURATION_NOT_IN_PROGRESS.rejected());
     }
 
     private CompletableFuture<ApiAnswer> create(ApiCall call, AccountLimits limits, StreamConfig config) {
@@ -264,12 +268,14 @@ final class StreamApi {
         if (!AccountReservations.haveRoom(limits, present, config)) {
             return call.refused(StoreLimits.exceeded(config.storage()));
         }
-        return services.meta()
-                .updateStream(call.account(), config)
-                .thenCompose(reply -> reply instanceof MetaReply.Put put ? updated(call, put) : call.refused(reply));
+        return services.meta().updateStream(call.account(), config).thenCompose(reply -> updated(call, reply));
     }
 
-    private CompletableFuture<ApiAnswer> updated(ApiCall call, MetaReply.Put put) {
+    /** The answer to a change of the call's stream: its info, once it has applied the change. */
+    CompletableFuture<ApiAnswer> updated(ApiCall call, MetaReply reply) {
+        if (!(reply instanceof MetaReply.Put put)) {
+            return call.refused(reply);
+        }
         return described(call, put).thenApply(response -> {
             advisories.streamUpdated(call.account(), call.streamName());
             return described(call, response, (json, status) -> writeInfo(json, call, status));

@@ -17,7 +17,26 @@ public final class ClusterRequestJson {
             .input("peer_id", (draft, value, place) -> draft.peerId = GoValue.text(value, place))
             .nested("placement", PLACEMENT, null);
 
+    private static final FieldTable<Draft, Void> MOVE = FieldTable.<Draft, Void>strict(
+                    "JSApiMetaServerStreamMoveRequest")
+            .input("server", (draft, value, place) -> draft.peer = GoValue.text(value, place))
+            .input("cluster", (draft, value, place) -> draft.cluster = GoValue.text(value, place))
+            .input("domain", (draft, value, place) -> draft.domain = GoValue.text(value, place))
+            .input("tags", (draft, value, place) -> draft.tags = GoValue.texts(value, place));
+
     private ClusterRequestJson() {}
+
+    /**
+     * A request to move a stream; what it doesn't name is empty.
+     *
+     * @param server name of the node that the stream is to leave, in that cluster and domain
+     * @param tags of the node that is to take its place
+     */
+    public record MoveRequest(String server, String cluster, String domain, List<String> tags) {}
+
+    public static Checked<MoveRequest> readMove(Bytes body) {
+        return EmptyBody.isEmpty(body) ? new Draft().move() : MOVE.read(body, new Draft(), Draft::move);
+    }
 
     /**
      * What is asked for.
@@ -39,10 +58,15 @@ public final class ClusterRequestJson {
         private String peerId = "";
         private String preferred = "";
         private String cluster = "";
+        private String domain = "";
         private List<String> tags = List.of();
 
         private Checked<ClusterRequest> request() {
             return new Checked.Accepted<>(new ClusterRequest(peer, peerId, cluster, new Successor(preferred, tags)));
+        }
+
+        private Checked<MoveRequest> move() {
+            return new Checked.Accepted<>(new MoveRequest(peer, cluster, domain, tags));
         }
     }
 }

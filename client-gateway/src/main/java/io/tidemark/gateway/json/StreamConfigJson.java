@@ -124,7 +124,7 @@ public final class StreamConfigJson {
                     IF_ANY,
                     (draft, value) -> draft.duplicateWindowNanos = value,
                     StreamConfig::duplicateWindowNanos)
-            .nested("placement", PLACEMENT, StreamConfigJson::writePlacement)
+            .nested("placement", PLACEMENT, (json, config) -> writePlacement(json, config.placement()))
             .field(
                     "mirror",
                     (draft, value, place) -> draft.mirror = StreamSourceJson.read(value, place),
@@ -244,8 +244,7 @@ public final class StreamConfigJson {
         });
     }
 
-    private static void writePlacement(Json json, StreamConfig config) {
-        StreamPlacement placement = config.placement();
+    static void writePlacement(Json json, StreamPlacement placement) {
         if (!placement.equals(StreamPlacement.ANYWHERE)) {
             json.object(
                     "placement",

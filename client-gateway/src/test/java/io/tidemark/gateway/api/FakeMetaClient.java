@@ -3,6 +3,7 @@ package io.tidemark.gateway.api;
 import io.tidemark.meta.MetaClient;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.Successor;
@@ -77,7 +78,12 @@ final class FakeMetaClient implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> movePeer(String account, String stream, String node) {
+    public CompletableFuture<MetaReply> cancelMove(String account, String stream) {
+        return refuse(JetStreamApiError.RECONFIGURATION_NOT_IN_PROGRESS);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 

@@ -64,7 +64,7 @@ class ResponsesTest {
                 PAIR);
 
         String shown = RequestTable.text(Json.object(json -> StreamInfoJson.write(
-                json, status, new ClusterView("C1", "G-1", "$G", PAIR), 1_700_000_001_000_000_000L)));
+                json, status, new ClusterView("C1", "G-1", "$G", PAIR, null), 1_700_000_001_000_000_000L)));
 
         assertThat(shown)
                 .contains("\"created\":\"2023-11-14T22:13:20.5Z\",\"state\":{\"messages\":0,\"bytes\":0,"
@@ -79,8 +79,8 @@ class ResponsesTest {
 
     @Test
     void groupOfOneShowsNameAndLeaderOnly() {
-        assertThat(RequestTable.text(
-                        Json.object(json -> ClusterInfoJson.write(json, new ClusterView("C1", "G-1", "$G", ALONE)))))
+        assertThat(RequestTable.text(Json.object(
+                        json -> ClusterInfoJson.write(json, new ClusterView("C1", "G-1", "$G", ALONE, null)))))
                 .isEqualTo("{\"cluster\":{\"name\":\"C1\",\"leader\":\"n1\"}}");
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.stream.command.StreamRequest;
@@ -56,7 +57,10 @@ final class SimulatedOperator {
         if (isThere && timeline.chance(60)) {
             delete(meta, name).whenComplete((reply, failure) -> over(turn));
         } else if (isThere && timeline.chance(50)) {
-            resize(meta, name).whenComplete((reply, failure) -> over(turn));
+            (timeline.chance(70) ? resize(meta, name) : relocate(meta, name))
+                    .thenCompose(reply ->
+                            timeline.chance(60) ? thinkAgain(meta, name) : CompletableFuture.completedFuture(reply))
+                    .whenComplete((reply, failure) -> over(turn));
         } else if (isThere) {
             putConsumer(meta, name).whenComplete((reply, failure) -> over(turn));
         } else {
@@ -101,6 +105,25 @@ final class SimulatedOperator {
         int replicas = timeline.chance(50) ? 1 : 3;
         timeline.trace("c" + link.address() + " resizes " + name + " to x" + replicas);
         return meta.client().updateStream(ACCOUNT, SimulatedConfigs.stream(name, replicas));
+    }
+
+    private CompletableFuture<MetaReply> relocate(MetaGroup meta, String name) {
+        String from =
+                meta.image().stream(ACCOUNT, name).orElseThrow().peers().get(0).node();
+        timeline.trace("c" + link.address() + " moves " + name + " from " + from);
+        return meta.client().move(ACCOUNT, name, new Move.Wish(Move.Cause.RELOCATION, from));
+    }
+
+    /** Cancels or diverts a move, at whatever step that is by then. */
+    private CompletableFuture<MetaReply> thinkAgain(MetaGroup meta, String name) {
+        CompletableFuture<Boolean> cancels = new CompletableFuture<>();
+        timeline.after(
+                timeline.between(0, timeline.chance(50) ? 50 * MILLISECOND : SECOND),
+                () -> cancels.complete(timeline.chance(70)));
+        return cancels.thenCompose(isCancel -> {
+            timeline.trace("c" + link.address() + (isCancel ? " cancels" : " diverts") + " the move of " + name);
+            return isCancel ? meta.client().cancelMove(ACCOUNT, name) : resize(meta, name);
+        });
     }
 
     private CompletableFuture<MetaReply> putConsumer(MetaGroup meta, String name) {

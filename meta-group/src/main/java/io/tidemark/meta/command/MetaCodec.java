@@ -1,5 +1,6 @@
 package io.tidemark.meta.command;
 
+import io.tidemark.meta.Move;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.proto.MetaProto;
 import io.tidemark.raft.GroupId;
@@ -54,6 +55,13 @@ public final class MetaCodec {
             case REPORT_SETTLED ->
                 message.setReportSettled(MetaProto.ReportSettled.newBuilder()
                         .setId(((MetaCommand.ReportSettled) command).id().value()));
+            case CANCEL_MOVE ->
+                message.setCancelMove(MetaProto.CancelMove.newBuilder()
+                        .setId(((MetaCommand.CancelMove) command).id().value()));
+            case REPORT_HALTED ->
+                message.setReportHalted(MetaProto.ReportHalted.newBuilder()
+                        .setId(((MetaCommand.ReportHalted) command).id().value())
+                        .setReplicasRevision(((MetaCommand.ReportHalted) command).replicasRevision()));
             case ONCE -> message.setOnce(onceMessage((MetaCommand.Once) command));
             case RAISE_FEATURE_LEVEL ->
                 message.setRaiseFeatureLevel(MetaProto.RaiseFeatureLevel.newBuilder()
@@ -112,6 +120,12 @@ public final class MetaCodec {
             case REPORT_SETTLED ->
                 new MetaCommand.ReportSettled(
                         new StreamId(message.getReportSettled().getId()));
+            case CANCEL_MOVE ->
+                new MetaCommand.CancelMove(new StreamId(message.getCancelMove().getId()));
+            case REPORT_HALTED ->
+                new MetaCommand.ReportHalted(
+                        new StreamId(message.getReportHalted().getId()),
+                        message.getReportHalted().getReplicasRevision());
             case ONCE ->
                 new MetaCommand.Once(
                         message.getOnce().getId(),
@@ -126,10 +140,12 @@ public final class MetaCodec {
     private static MetaProto.PlaceStream placeStreamMessage(MetaCommand.PlaceStream place) {
         return MetaProto.PlaceStream.newBuilder()
                 .setId(place.id().value())
-                .setConfig(MetaParts.copy(ConfigCodec.encode(place.config())))
+                .setConfig(MetaParts.copy(place.config() == null ? Bytes.EMPTY : ConfigCodec.encode(place.config())))
                 .addAllPeers(MetaParts.texts(place.peers()))
                 .setReplicasRevision(place.replicasRevision())
-                .setLeaving(place.leaving())
+                .setCause(MetaParts.causeMessage(place.wish().cause()))
+                .setLeaving(place.wish().leaving())
+                .addAllTags(place.wish().tags())
                 .setApart(MetaParts.text(place.apart()))
                 .build();
     }
@@ -137,10 +153,10 @@ public final class MetaCodec {
     private static MetaCommand placeStream(MetaProto.PlaceStream message) {
         return new MetaCommand.PlaceStream(
                 new StreamId(message.getId()),
-                ConfigCodec.decodeStream(MetaParts.wrap(message.getConfig())),
+                message.getConfig().isEmpty() ? null : ConfigCodec.decodeStream(MetaParts.wrap(message.getConfig())),
                 MetaParts.peers(message.getPeersList()),
                 message.getReplicasRevision(),
-                message.getLeaving(),
+                new Move.Wish(MetaParts.cause(message.getCause()), message.getLeaving(), message.getTagsList()),
                 MetaParts.group(message.getApart()));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.meta.command;
 
 import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.StreamId;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.GroupId;
@@ -43,7 +44,9 @@ public sealed interface MetaCommand extends Command {
         ONCE,
         PLACE_STREAM,
         REPORT_DROPPED,
-        REPORT_SETTLED
+        REPORT_SETTLED,
+        CANCEL_MOVE,
+        REPORT_HALTED
     }
 
     /** The first command of a cluster: its id. Refused later. */
@@ -106,26 +109,51 @@ public sealed interface MetaCommand extends Command {
     /**
      * Change a stream's config together with the nodes that carry it.
      *
+     * @param config null: as it is
      * @param peers chosen by the leader; empty until then
      * @param replicasRevision of the replicas that they were chosen for; nothing changes where it is another by then
-     * @param leaving name of a node that is to carry the stream no longer; empty where none is named
      * @param apart a new group for the stream where it shares one with others; null: those move with it
      */
     record PlaceStream(
             StreamId id,
-            StreamConfig config,
+            @Nullable StreamConfig config,
             List<PeerId> peers,
             long replicasRevision,
-            String leaving,
+            Move.Wish wish,
             @Nullable GroupId apart)
             implements MetaCommand {
         public PlaceStream {
             peers = List.copyOf(peers);
         }
 
+        /** As it is offered to the leader, which chooses the rest. */
+        public PlaceStream(StreamId id, @Nullable StreamConfig config, Move.Wish wish) {
+            this(id, config, List.of(), 0, wish, null);
+        }
+
         @Override
         public Kind kind() {
             return Kind.PLACE_STREAM;
+        }
+    }
+
+    /** Have the stream go back to the peers, the number of replicas and the placement that it had before its move. */
+    record CancelMove(StreamId id) implements MetaCommand {
+        @Override
+        public Kind kind() {
+            return Kind.CANCEL_MOVE;
+        }
+    }
+
+    /**
+     * The leader of a stream whose move was diverted changes no members any more.
+     *
+     * @param replicasRevision of the replicas that show who its members are; nothing changes where it is another by then
+     */
+    record ReportHalted(StreamId id, long replicasRevision) implements MetaCommand {
+        @Override
+        public Kind kind() {
+            return Kind.REPORT_HALTED;
         }
     }
 

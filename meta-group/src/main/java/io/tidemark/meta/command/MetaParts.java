@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.command.proto.MetaProto;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
@@ -26,6 +27,25 @@ final class MetaParts {
 
     static @Nullable GroupId group(String text) {
         return text.isEmpty() ? null : GroupId.parse(text);
+    }
+
+    static MetaProto.MoveCause causeMessage(Move.Cause cause) {
+        return switch (cause) {
+            case WHOLE_GROUP -> MetaProto.MoveCause.WHOLE_GROUP;
+            case SCALE -> MetaProto.MoveCause.SCALE;
+            case RELOCATION -> MetaProto.MoveCause.RELOCATION;
+            case PEER_REMOVAL -> MetaProto.MoveCause.PEER_REMOVAL;
+        };
+    }
+
+    static Move.Cause cause(MetaProto.MoveCause message) {
+        return switch (message) {
+            case WHOLE_GROUP -> Move.Cause.WHOLE_GROUP;
+            case SCALE -> Move.Cause.SCALE;
+            case RELOCATION -> Move.Cause.RELOCATION;
+            case PEER_REMOVAL -> Move.Cause.PEER_REMOVAL;
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown cause of a move");
+        };
     }
 
     static MetaProto.Node nodeMessage(NodeEntry node) {

@@ -5,6 +5,7 @@ import io.tidemark.meta.MetaImage.Holding;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.StreamId;
@@ -13,6 +14,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ConfigCodec;
+import io.tidemark.stream.model.StreamPlacement;
 import io.tidemark.stream.model.WantedConsumer;
 import io.tidemark.stream.model.WantedConsumers;
 import java.util.List;
@@ -47,7 +49,7 @@ public final class RowCodec {
 
     /** The stream's row, without its consumers: each has one of its own. */
     public static Bytes encode(StreamAssignment stream) {
-        return MetaParts.bytes(MetaProto.StreamRow.newBuilder()
+        MetaProto.StreamRow.Builder row = MetaProto.StreamRow.newBuilder()
                 .setId(stream.id().value())
                 .setNumber(stream.number())
                 .setGroup(stream.group().toString())
@@ -61,8 +63,12 @@ public final class RowCodec {
                 .setReplicasRevision(stream.replicas().revision())
                 .addAllGivenUp(
                         stream.givenUp().stream().map(RowCodec::givenUpMessage).toList())
-                .setFormerGroup(MetaParts.text(stream.replicas().former()))
-                .build());
+                .setFormerGroup(MetaParts.text(stream.replicas().former()));
+        Move move = stream.replicas().move();
+        if (move != null) {
+            row.setMove(moveMessage(move));
+        }
+        return MetaParts.bytes(row.build());
     }
 
     public static StreamAssignment decodeStream(Bytes bytes, WantedConsumers consumers) {
@@ -76,7 +82,8 @@ public final class RowCodec {
                         MetaParts.peers(row.getFoundersList()),
                         healing(row.getHealingList()),
                         row.getReplicasRevision(),
-                        MetaParts.group(row.getFormerGroup())),
+                        MetaParts.group(row.getFormerGroup()),
+                        row.hasMove() ? move(row.getMove()) : null),
                 row.getAccount(),
                 ConfigCodec.decodeStream(MetaParts.wrap(row.getConfig())),
                 row.getCreatedAtNanos(),
@@ -181,5 +188,25 @@ public final class RowCodec {
                 .setRevision(loss.revision())
                 .addAllSubjects(loss.subjects())
                 .build();
+    }
+
+    private static MetaProto.Move moveMessage(Move move) {
+        return MetaProto.Move.newBuilder()
+                .setCause(MetaParts.causeMessage(move.cause()))
+                .setBegunAtNanos(move.begunAtNanos())
+                .addAllOriginPeers(MetaParts.texts(move.originPeers()))
+                .setOriginCluster(move.originPlacement().cluster())
+                .addAllOriginTags(move.originPlacement().tags())
+                .addAllDivertedTo(MetaParts.texts(move.divertedTo()))
+                .build();
+    }
+
+    private static Move move(MetaProto.Move message) {
+        return new Move(
+                MetaParts.cause(message.getCause()),
+                message.getBegunAtNanos(),
+                MetaParts.peers(message.getOriginPeersList()),
+                new StreamPlacement(message.getOriginCluster(), message.getOriginTagsList()),
+                MetaParts.peers(message.getDivertedToList()));
     }
 }

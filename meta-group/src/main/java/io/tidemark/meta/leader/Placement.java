@@ -3,8 +3,11 @@ package io.tidemark.meta.leader;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Move;
+import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.StreamPlacement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -70,9 +73,9 @@ public final class Placement {
     }
 
     /**
-     * The peers of a stream that changes: those that it has, as far as they are to stay, and new ones for the rest.
+     * The peers of a stream that changes: those that it has, as far as they are to stay, and new ones for the rest. Of the new
+     * ones, those come first that still hold a copy, then those that suit all streams that go along.
      *
-     * @param leaving name of a node that is to carry it no longer; empty where none is named
      * @return empty where there are too few nodes
      */
     public static Optional<List<PeerId>> change(
@@ -80,11 +83,19 @@ public final class Placement {
             Set<String> live,
             StreamAssignment stream,
             StreamConfig config,
-            String leaving,
+            Move.Wish wish,
             PlacementPolicy policy) {
+        String leaving = wish.leaving();
+        Map<PeerId, Healing> phases = stream.replicas().healing();
+        List<StreamPlacement> companions = wish.cause() == Move.Cause.WHOLE_GROUP
+                ? image.streams().in(stream.group()).stream()
+                        .map(other -> other.config().placement())
+                        .distinct()
+                        .toList()
+                : List.of();
         Suitability suitability = new Suitability(image, config, policy);
         List<PeerId> present = stream.peers().stream()
-                .filter(peer -> !peer.node().equals(leaving) && isMember(image, peer))
+                .filter(peer -> !peer.node().equals(leaving) && image.isMember(peer))
                 .filter(peer -> suitability.isTagged(node(image, peer)))
                 .sorted(Comparator.comparing((PeerId peer) -> !live.contains(peer.node()))
                         .thenComparing(peer -> stream.replicas().isHealing(peer)))
@@ -98,9 +109,13 @@ public final class Placement {
                 .filter(node -> live.contains(node.name())
                         && !node.name().equals(leaving)
                         && !stream.peers().contains(node.raft().id())
+                        && phases.get(node.raft().id()) != Healing.RETIRED
+                        && node.hasTags(wish.tags())
                         && suitability.fits(node))
-                .sorted(Comparator.comparingInt((NodeEntry node) ->
-                                load.getOrDefault(node.raft().id(), 0))
+                .sorted(Comparator.comparing((NodeEntry node) ->
+                                !phases.containsKey(node.raft().id()))
+                        .thenComparing(node -> !companions.stream().allMatch(other -> node.hasTags(other.tags())))
+                        .thenComparingInt(node -> load.getOrDefault(node.raft().id(), 0))
                         .thenComparing(node -> node.raft().id()))
                 .filter(suitability::take)
                 .map(node -> node.raft().id())
@@ -111,12 +126,6 @@ public final class Placement {
 
     private static NodeEntry node(MetaImage image, PeerId peer) {
         return Objects.requireNonNull(image.nodes().get(peer.node()));
-    }
-
-    /** Whether the node belongs to the cluster with this very store. */
-    public static boolean isMember(MetaImage image, PeerId peer) {
-        NodeEntry node = image.nodes().get(peer.node());
-        return node != null && node.raft().id().equals(peer);
     }
 
     /** How many nodes could carry the stream together, live or not. */

@@ -9,9 +9,15 @@ package io.tidemark.meta.leader;
 public record PlacementPolicy(int groupsPerNode, String uniqueTag) {
     private static final int GROUPS_MIN = 16;
     private static final int GROUPS_PER_PROCESSOR = 2;
+    private static final int OVERDRAFT = 16;
 
     /** As many groups as it takes to use all of a node's processors and its disk. */
     public static PlacementPolicy of(int processors, String uniqueTag) {
         return new PlacementPolicy(Math.max(GROUPS_MIN, GROUPS_PER_PROCESSOR * processors), uniqueTag);
+    }
+
+    /** How many groups a node carries at most, with those of streams that have left shared ones. */
+    public int groupsMax() {
+        return OVERDRAFT * groupsPerNode;
     }
 }

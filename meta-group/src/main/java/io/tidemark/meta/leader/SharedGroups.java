@@ -4,6 +4,8 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.StreamConfig;
 import java.util.Collection;
 import java.util.Comparator;
@@ -34,25 +36,47 @@ public final class SharedGroups {
     public static Optional<GroupId> choose(
             MetaImage image, Set<String> live, StreamConfig config, List<PeerId> peers, PlacementPolicy policy) {
         Collection<Collection<StreamAssignment>> groups = image.streams().groups();
-        Map<PeerId, Integer> carried = new HashMap<>();
-        groups.forEach(group -> first(group).peers().forEach(peer -> carried.merge(peer, 1, Integer::sum)));
-        if (peers.stream().noneMatch(peer -> carried.getOrDefault(peer, 0) >= policy.groupsPerNode())) {
+        if (carrying(policy.groupsPerNode(), image, peers).isEmpty()) {
             return Optional.empty();
         }
         Suitability suitability = new Suitability(image, config, policy);
         Set<PeerId> suitable = image.nodes().values().stream()
-                .filter(node -> live.contains(node.name()) && suitability.fits(node))
+                .filter(suitability::fits)
                 .map(node -> node.raft().id())
                 .collect(Collectors.toSet());
         return groups.stream()
                 .filter(group -> first(group).mayBeJoined(config)
                         && suitable.containsAll(first(group).peers())
+                        && away(first(group).peers(), live) <= away(peers, live)
                         && new Suitability(image, config, policy)
                                 .takeAll(first(group).peers()))
                 .min(Comparator.comparingInt((Collection<StreamAssignment> group) ->
                                 group.size() - (first(group).peers().get(0).equals(peers.get(0)) ? LEAD_MAX : 0))
                         .thenComparing(group -> first(group).number()))
                 .map(group -> first(group).group());
+    }
+
+    /** Why these peers can't form another group; empty where they can. */
+    public static Optional<Rejected> refuseAnother(MetaImage image, List<PeerId> peers, PlacementPolicy policy) {
+        return carrying(policy.groupsMax(), image, peers)
+                .map(peer -> JetStreamApiError.NO_SUITABLE_PEERS.with(
+                        "no suitable peers for placement, the stream needs a Raft" + " group of its own and node "
+                                + peer.node() + " is at its limit of " + policy.groupsMax()));
+    }
+
+    /** One of the peers that carries at least so many groups. */
+    private static Optional<PeerId> carrying(int groups, MetaImage image, List<PeerId> peers) {
+        Map<PeerId, Integer> carried = new HashMap<>();
+        image.streams()
+                .groups()
+                .forEach(group -> first(group).peers().forEach(peer -> carried.merge(peer, 1, Integer::sum)));
+        return peers.stream()
+                .filter(peer -> carried.getOrDefault(peer, 0) >= groups)
+                .findFirst();
+    }
+
+    private static long away(List<PeerId> peers, Set<String> live) {
+        return peers.stream().filter(peer -> !live.contains(peer.node())).count();
     }
 
     private static StreamAssignment first(Collection<StreamAssignment> group) {

@@ -48,7 +48,7 @@ final class Suitability {
     /** The first tag of the stream's that speaks against the node. */
     private Optional<String> hindrance(NodeEntry node) {
         return config.placement().tags().stream()
-                .filter(tag -> isExcluding(tag) == node.tags().contains(wanted(tag)))
+                .filter(tag -> !node.hasTag(tag))
                 .findFirst();
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.meta.reconcile;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.leader.Placement;
 import io.tidemark.raft.GroupId;
@@ -16,6 +17,9 @@ import java.util.Set;
 
 /** The difference between what should be here and what is: a pure function, whose order is the order of importance. */
 final class GroupPlan {
+    /** Other nodes in the place of those that have left the cluster. */
+    static final Move.Wish REPLACE_LOST = new Move.Wish(Move.Cause.WHOLE_GROUP, "");
+
     private GroupPlan() {}
 
     /** Empty where nothing is to be done. Steps for different groups don't depend on each other. */
@@ -118,11 +122,12 @@ final class GroupPlan {
         }
         for (Collection<StreamAssignment> streams : now.image().streams().groups()) {
             StreamAssignment stream = streams.iterator().next();
-            boolean hasLost = stream.peers().stream().anyMatch(peer -> !Placement.isMember(now.image(), peer));
+            boolean hasLost =
+                    stream.peers().stream().anyMatch(peer -> !now.image().isMember(peer));
             if (hasLost
                     && !stream.replicas().hasLostMajority()
-                    && !stream.replicas().isMoving()
-                    && Placement.change(now.image(), now.live(), stream, stream.config(), "", now.policy())
+                    && !stream.replicas().areMembersChanging()
+                    && Placement.change(now.image(), now.live(), stream, stream.config(), REPLACE_LOST, now.policy())
                             .isPresent()) {
                 steps.add(new Step.PlaceAgain(stream));
             }

@@ -187,7 +187,14 @@ public final class Reconciler {
         } else if (step instanceof Step.Leave leave) {
             begin(leave.stream().group(), () -> leave(leave.stream()));
         } else if (step instanceof Step.AdvanceHealing advance) {
-            begin(new MembersOf(advance.stream().group()), () -> prove(advance));
+            begin(
+                    new MembersOf(advance.stream().group()),
+                    () -> onceProved(advance, advance.stream(), () -> advance(advance.stream(), advance.peer())));
+        } else if (step instanceof Step.ReportHalted halt) {
+            StreamAssignment stream = halt.stream();
+            MetaCommand report =
+                    new MetaCommand.ReportHalted(stream.id(), stream.replicas().revision());
+            begin(new MembersOf(stream.group()), () -> onceProved(halt, stream, () -> submit(report)));
         } else if (step instanceof Step.ReportApplied report) {
             begin(new GivenUpBy(report.stream()), () -> reportApplied(report));
         } else if (step instanceof Step.SayLost lost) {
@@ -198,7 +205,7 @@ public final class Reconciler {
             StreamAssignment stream = place.stream();
             begin(
                     new PlaceOf(stream.id()),
-                    () -> submit(new MetaCommand.PlaceStream(stream.id(), stream.config(), List.of(), 0, "", null)));
+                    () -> submit(new MetaCommand.PlaceStream(stream.id(), null, GroupPlan.REPLACE_LOST)));
         } else if (step instanceof Step.HandOver handOver) {
             begin(
                     new MembersOf(handOver.group()),
@@ -326,16 +333,15 @@ public final class Reconciler {
     }
 
     /** A leader that was deposed doesn't know who the members are: only one that leads still may say so. */
-    private CompletableFuture<?> prove(Step.AdvanceHealing step) {
-        Group<?, ?> group = host.find(step.stream().group())
+    private CompletableFuture<?> onceProved(
+            Step step, StreamAssignment stream, Supplier<CompletableFuture<MetaReply>> report) {
+        Group<?, ?> group = host.find(stream.group())
                 .orElseThrow(() -> new IllegalStateException("the group isn't running here any more"));
         return group.read()
                 .thenComposeAsync(
                         view -> {
                             view.close();
-                            return isStillWanted(step)
-                                    ? advance(step.stream(), step.peer())
-                                    : CompletableFuture.completedFuture(null);
+                            return isStillWanted(step) ? report.get() : CompletableFuture.completedFuture(null);
                         },
                         thread);
     }
@@ -360,12 +366,22 @@ public final class Reconciler {
         });
     }
 
-    /** Only from an image that is as new as its leader's: an older one would undo what has been done since. */
+    /**
+     * Only from an image that is as new as its leader's, and was so within the present term of the group: an older one would
+     * undo what has been done since.
+     */
     private CompletableFuture<Void> changeMembers(Step.ChangeMembers change) {
+        long term = termOf(change.group());
         return meta.caughtUp()
                 .thenComposeAsync(
-                        revision -> isStillWanted(change) ? changeNow(change) : CompletableFuture.completedFuture(null),
+                        revision -> termOf(change.group()) == term && isStillWanted(change)
+                                ? changeNow(change)
+                                : CompletableFuture.completedFuture(null),
                         thread);
+    }
+
+    private long termOf(GroupId group) {
+        return host.find(group).map(member -> member.leadership().term()).orElse(-1L);
     }
 
     private boolean isStillWanted(Step change) {

@@ -51,6 +51,9 @@ sealed interface Step {
     /** The present step of the peer's repair is done. */
     record AdvanceHealing(StreamAssignment stream, PeerId peer) implements Step {}
 
+    /** The stream's move was diverted, and the image shows who the members of its group are, which this node leads. */
+    record ReportHalted(StreamAssignment stream) implements Step {}
+
     /** This node leads a stream that gave up subjects: say so once its log has applied what was wanted then. */
     record ReportApplied(StreamId stream, int number, long wantedRevision) implements Step {}
 

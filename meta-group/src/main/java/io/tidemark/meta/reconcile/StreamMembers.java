@@ -33,6 +33,12 @@ final class StreamMembers {
                 steps.add(new Step.AdvanceHealing(stream, peer));
             }
         });
+        if (stream.replicas().isDiverted()) {
+            // A peer that is wanted back may be dropping its copy: it comes in again only once that is done.
+            boolean isDropping = stream.replicas().destination().stream()
+                    .anyMatch(peer -> stream.replicas().healing().get(peer) == Healing.RETIRED);
+            return steps.isEmpty() && !isDropping ? List.of(new Step.ReportHalted(stream)) : steps;
+        }
         next(now, stream, current)
                 .ifPresentOrElse(
                         wanted -> steps.add(new Step.ChangeMembers(stream.group(), current, wanted)),

@@ -4,6 +4,7 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCodec;
@@ -66,7 +67,9 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             case REMOVE_NODE -> removeNode((MetaCommand.RemoveNode) command, batch);
             case CREATE_STREAM -> createStream(position, (MetaCommand.CreateStream) command, batch);
             case UPDATE_STREAM -> updateStream((MetaCommand.UpdateStream) command, batch);
-            case PLACE_STREAM -> placeStream((MetaCommand.PlaceStream) command, batch);
+            case PLACE_STREAM -> placeStream(position, (MetaCommand.PlaceStream) command, batch);
+            case CANCEL_MOVE -> cancelMove((MetaCommand.CancelMove) command, batch);
+            case REPORT_HALTED -> reportHalted((MetaCommand.ReportHalted) command, batch);
             case DELETE_STREAM -> deleteStream((MetaCommand.DeleteStream) command, batch);
             case PUT_CONSUMER -> putConsumer(position, (MetaCommand.PutConsumer) command, batch);
             case DELETE_CONSUMER -> deleteConsumer((MetaCommand.DeleteConsumer) command, batch);
@@ -196,7 +199,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return present(stream, "");
         }
         if (config.replicas() != stream.config().replicas()) {
-            return refused(JetStreamApiError.STREAM_INVALID_CONFIG.with("change of num_replicas is not supported yet"));
+            return refused(
+                    JetStreamApiError.STREAM_INVALID_CONFIG.with("num_replicas has changed meanwhile: try again"));
         }
         Optional<Rejected> reason = Catalogue.refuseUpdate(taken, stream, config);
         if (reason.isPresent()) {
@@ -207,7 +211,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         return updated(change, stream, "");
     }
 
-    private Outcome<MetaReply, MetaEffect> placeStream(MetaCommand.PlaceStream command, WriteBatch batch) {
+    private Outcome<MetaReply, MetaEffect> placeStream(
+            Position position, MetaCommand.PlaceStream command, WriteBatch batch) {
         Optional<StreamAssignment> present = find(command.id());
         if (present.isEmpty()) {
             return refused(JetStreamApiError.STREAM_NOT_FOUND);
@@ -218,26 +223,58 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
                     "the stream's replicas or the cluster's nodes have changed meanwhile: try again"));
         }
-        Optional<Rejected> reason = Catalogue.refuseUpdate(taken, stream, command.config());
+        StreamConfig config = command.config();
+        Optional<Rejected> reason = config == null ? Optional.empty() : Catalogue.refuseUpdate(taken, stream, config);
         if (reason.isPresent()) {
             return refused(reason.get());
         }
         Change change = new Change(image, batch);
-        StreamAssignment placed = stream.with(StreamConfigRules.stored(command.config()), change.revision());
+        StreamAssignment placed =
+                config == null ? stream : stream.with(StreamConfigRules.stored(config), change.revision());
         GroupId apart = command.apart();
         boolean stays = Set.copyOf(stream.peers()).equals(Set.copyOf(command.peers()));
         if (apart == null || stays || !change.isShared(stream.group())) {
             change.putStream(placed);
-            change.putReplicas(stream, stream.replicas().moved(command.peers(), change.revision()));
+            change.putReplicas(stream, Moves.begun(stream, command, position.timeNanos(), change.revision()));
             return updated(change, stream, "");
         }
-        if (stream.replicas().former() != null || !stream.replicas().healing().isEmpty()) {
+        if (stream.replicas().former() != null
+                || stream.replicas().healing().values().stream().anyMatch(phase -> phase != Replicas.Healing.RETIRED)) {
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
                     "a copy of the stream is being repaired or moved: try again"));
         }
-        Replicas own = stream.replicas().apart(stream.group(), change.revision());
-        change.putStream(placed.in(apart, own.moved(command.peers(), change.revision())));
+        StreamAssignment own = stream.with(stream.replicas().apart(stream.group(), change.revision()));
+        change.putStream(placed.in(apart, Moves.begun(own, command, position.timeNanos(), change.revision())));
         return updated(change, stream, "");
+    }
+
+    private Outcome<MetaReply, MetaEffect> cancelMove(MetaCommand.CancelMove command, WriteBatch batch) {
+        StreamAssignment stream = find(command.id()).orElse(null);
+        if (stream == null) {
+            return refused(JetStreamApiError.STREAM_NOT_FOUND);
+        }
+        Move move = stream.replicas().move();
+        if (move == null) {
+            return refused(JetStreamApiError.RECONFIGURATION_NOT_IN_PROGRESS);
+        }
+        StreamConfig before =
+                stream.config().withReplicas(move.originPeers().size()).withPlacement(move.originPlacement());
+        Change change = new Change(image, batch);
+        change.putStream(stream.with(before, change.revision())
+                .with(stream.replicas().during(move.diverted(move.originPeers()), change.revision())));
+        return updated(change, stream, "");
+    }
+
+    private Outcome<MetaReply, MetaEffect> reportHalted(MetaCommand.ReportHalted command, WriteBatch batch) {
+        StreamAssignment stream = find(command.id()).orElse(null);
+        if (stream == null
+                || !stream.replicas().isDiverted()
+                || stream.replicas().revision() != command.replicasRevision()) {
+            return unchanged();
+        }
+        Change change = new Change(image, batch);
+        change.putReplicas(stream, Moves.resumed(image, stream.replicas(), change.revision()));
+        return done(change);
     }
 
     private Outcome<MetaReply, MetaEffect> deleteStream(MetaCommand.DeleteStream command, WriteBatch batch) {
@@ -305,8 +342,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(reason.get());
         }
         // A create that finds the same consumer raises the revision too: a removal for inactivity that is under way
-        // then
-        // meets another revision than the one it was decided at.
+        // then meets another revision than the one it was decided at.
         Change change = new Change(image, batch);
         change.putConsumer(
                 stream, new WantedConsumer(present.id(), config, present.createdAtNanos(), change.revision()));

@@ -6,6 +6,7 @@ import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.ClusterRow;
+import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.RowCodec;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
@@ -130,6 +131,13 @@ public final class MetaTables {
     /** True where a stream was ever created. */
     public static boolean everHeldStream(Reads reads) {
         return cluster(reads).lastStreamNumber() > 0;
+    }
+
+    /** Whether a copy of the command has changed something already. */
+    public static boolean wasDone(Reads reads, MetaCommand.Once command) {
+        long revision = revision(reads);
+        return Repeats.canTell(command, revision)
+                && Repeats.answer(reads, command, revision).isPresent();
     }
 
     private static void each(Reads reads, Bytes prefix, BiConsumer<Bytes, Bytes> row) {

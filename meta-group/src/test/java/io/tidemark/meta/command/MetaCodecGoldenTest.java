@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.meta.MetaImage.Holding;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.Tombstone;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.Successor;
@@ -43,7 +44,12 @@ class MetaCodecGoldenTest {
             new MetaCommand.ReportApplied(STREAM, 14),
             new MetaCommand.Once("feed", 15, new MetaCommand.DeleteStream(STREAM)),
             new MetaCommand.PlaceStream(
-                    STREAM, Samples.stream("ORDERS", "orders.*"), List.of(Samples.peer("n1")), 16, "n3", null),
+                    STREAM,
+                    Samples.stream("ORDERS", "orders.*"),
+                    List.of(Samples.peer("n1")),
+                    16,
+                    new Move.Wish(Move.Cause.WHOLE_GROUP, "n3"),
+                    null),
             new MetaCommand.ReportDropped(STREAM),
             new MetaCommand.ReportSettled(STREAM),
             new MetaCommand.PlaceStream(
@@ -51,8 +57,11 @@ class MetaCodecGoldenTest {
                     Samples.stream("ORDERS", "orders.*"),
                     List.of(Samples.peer("n1")),
                     16,
-                    "",
-                    Samples.group(8)));
+                    new Move.Wish(Move.Cause.WHOLE_GROUP, ""),
+                    Samples.group(8)),
+            new MetaCommand.PlaceStream(STREAM, null, new Move.Wish(Move.Cause.RELOCATION, "n3", List.of("ssd"))),
+            new MetaCommand.CancelMove(STREAM),
+            new MetaCommand.ReportHalted(STREAM, 17));
 
     @Test
     void commandsKeepTheirBytes() throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.StreamId;
@@ -160,9 +161,16 @@ class PlacementTest {
         MetaImage image = tagged("ssd", "ssd", "big");
         StreamAssignment stream = stream(List.of(Samples.peer("n1"), Samples.peer("n3")));
 
-        assertThat(Placement.change(image, NODES.keySet(), stream, placed(2, "ssd"), "", POLICY))
+        assertThat(Placement.change(
+                        image,
+                        NODES.keySet(),
+                        stream,
+                        placed(2, "ssd"),
+                        new Move.Wish(Move.Cause.RELOCATION, ""),
+                        POLICY))
                 .contains(List.of(Samples.peer("n1"), Samples.peer("n2")));
-        assertThat(Placement.change(image, NODES.keySet(), stream, placed(2), "", POLICY))
+        assertThat(Placement.change(
+                        image, NODES.keySet(), stream, placed(2), new Move.Wish(Move.Cause.RELOCATION, ""), POLICY))
                 .contains(stream.peers());
     }
 

@@ -54,14 +54,38 @@ class SharedGroupsTest {
     }
 
     @Test
-    void aGroupThatIsBeingMovedOrLacksItsNodesIsLeftAlone() {
+    void aGroupThatIsBeingMovedIsLeftAlone() {
         fill();
         streams.replaceAll((number, stream) ->
                 number == 7 ? stream : stream.with(stream.replicas().with(Samples.peer("n2"), Healing.JOINING, 9)));
 
         assertThat(choose()).contains(Samples.group(7));
+    }
+
+    @Test
+    void aGroupThatLacksANodeIsJoinedOnlyWhereANewOneWouldLackItToo() {
+        fill();
+        List<PeerId> others = List.of(Samples.peer("n1"), Samples.peer("n2"), Samples.peer("n4"));
+
         assertThat(SharedGroups.choose(image(), Set.of("n1", "n2"), ASKED, PEERS, POLICY))
+                .isPresent();
+        assertThat(SharedGroups.choose(image(), Set.of("n1", "n2", "n4"), ASKED, others, POLICY))
                 .isEmpty();
+    }
+
+    @Test
+    void aNodeAtItsLimitOfGroupsIsNamed() {
+        for (int i = 1; i < POLICY.groupsMax(); i++) {
+            add(i, i);
+        }
+        assertThat(SharedGroups.refuseAnother(image(), PEERS, POLICY)).isEmpty();
+
+        add(POLICY.groupsMax(), POLICY.groupsMax());
+
+        assertThat(SharedGroups.refuseAnother(image(), PEERS, POLICY)
+                        .orElseThrow()
+                        .description())
+                .endsWith("node n1 is at its limit of 256");
     }
 
     private void fill() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
+import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.StreamId;
@@ -133,7 +134,12 @@ class SharingTest {
     private void place(List<PeerId> peers, @org.jspecify.annotations.Nullable GroupId apart) {
         StreamConfig config = replicated(of(2).config(), peers.size());
         assertThat(meta.apply(new MetaCommand.PlaceStream(
-                        SECOND, config, peers, of(2).replicas().revision(), "", apart)))
+                        SECOND,
+                        config,
+                        peers,
+                        of(2).replicas().revision(),
+                        new Move.Wish(apart == null ? Move.Cause.WHOLE_GROUP : Move.Cause.SCALE, ""),
+                        apart)))
                 .isInstanceOf(MetaReply.Put.class);
     }
 

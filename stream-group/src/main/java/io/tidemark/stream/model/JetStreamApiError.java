@@ -30,6 +30,7 @@ public enum JetStreamApiError {
     MIRROR_MESSAGE_SIZE(400, 10030, "stream mirror must have max message size >= source"),
     MIRROR_WITH_SOURCES(400, 10031, "stream mirrors can not also contain other sources"),
     MIRROR_WITH_SUBJECTS(400, 10034, "stream mirrors can not contain subjects"),
+    ACCOUNT_NOT_FOUND(503, 10035, "account not found"),
     NO_MESSAGE_FOUND(404, 10037, "no message found"),
     NOT_EMPTY_REQUEST(400, 10038, "expected an empty request payload"),
     NOT_ENABLED_FOR_ACCOUNT(503, 10039, "JetStream not enabled for account"),
@@ -88,6 +89,8 @@ public enum JetStreamApiError {
     NO_LIMITS(400, 10120, "no JetStream default or applicable tiered limit present"),
     CONSUMER_MAX_ACK_PENDING_EXCEEDED(400, 10121, "consumer max ack pending exceeds system limit of {detail}"),
     MAX_STREAM_BYTES_EXCEEDED(400, 10122, "stream max bytes exceeds account limit max stream bytes"),
+    MOVE_AND_SCALE(400, 10123, "can not move and scale a stream in a single update"),
+    MOVE_IN_PROGRESS(400, 10124, "stream move already in progress"),
     CONSUMER_MAX_BATCH_EXCEEDED(400, 10125, "consumer max request batch exceeds server limit of {detail}"),
     CONSUMER_REPLICAS_EXCEED_STREAM(400, 10126, "consumer config replica count exceeds parent stream"),
     CONSUMER_NAME_PATH_SEPARATORS(400, 10127, "Consumer name can not contain path separators"),
@@ -182,6 +185,8 @@ public enum JetStreamApiError {
     CONSUMER_FLOW_ACKS_WITH_ACK_WAIT(400, 10221, "flow control ack policy requires unset ack wait"),
     CONSUMER_FLOW_ACKS_WITH_MAX_DELIVER(400, 10222, "flow control ack policy requires unset max deliver"),
     SCHEDULE_TIME_ZONE_INVALID(400, 10223, "message schedules time zone is invalid"),
+    RESCUE_NOT_APPLIED(400, 10224, "JetStream system rescue not applied: {detail}"),
+    RECONFIGURATION_IN_PROGRESS(400, 10226, "stream reconfiguration already in progress"),
     STREAM_SOURCE_NOT_ALLOWED(400, 10227, "message stream source header is not allowed");
 
     private static final String DETAIL = "{detail}";

@@ -74,30 +74,35 @@ public record StreamConfig(
     }
 
     public StreamConfig withLimits(StreamLimits changed) {
-        return with(changed, permissions, metadata, features, origins, placement);
+        return with(replicas, changed, permissions, metadata, features, origins, placement);
     }
 
     public StreamConfig withPermissions(StreamPermissions changed) {
-        return with(limits, changed, metadata, features, origins, placement);
+        return with(replicas, limits, changed, metadata, features, origins, placement);
     }
 
     public StreamConfig withMetadata(Map<String, String> changed) {
-        return with(limits, permissions, changed, features, origins, placement);
+        return with(replicas, limits, permissions, changed, features, origins, placement);
     }
 
     public StreamConfig withFeatures(StreamFeatures changed) {
-        return with(limits, permissions, metadata, changed, origins, placement);
+        return with(replicas, limits, permissions, metadata, changed, origins, placement);
     }
 
     public StreamConfig withOrigins(StreamOrigins changed) {
-        return with(limits, permissions, metadata, features, changed, placement);
+        return with(replicas, limits, permissions, metadata, features, changed, placement);
     }
 
     public StreamConfig withPlacement(StreamPlacement changed) {
-        return with(limits, permissions, metadata, features, origins, changed);
+        return with(replicas, limits, permissions, metadata, features, origins, changed);
+    }
+
+    public StreamConfig withReplicas(int changed) {
+        return with(changed, limits, permissions, metadata, features, origins, placement);
     }
 
     private StreamConfig with(
+            int newReplicas,
             StreamLimits newLimits,
             StreamPermissions newPermissions,
             Map<String, String> newMetadata,
@@ -110,7 +115,7 @@ public record StreamConfig(
                 subjects,
                 retention,
                 storage,
-                replicas,
+                newReplicas,
                 noAck,
                 newLimits,
                 duplicateWindowNanos,

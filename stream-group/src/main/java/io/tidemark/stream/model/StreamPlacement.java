@@ -1,6 +1,7 @@
 package io.tidemark.stream.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Which nodes may carry a stream.
@@ -13,5 +14,11 @@ public record StreamPlacement(String cluster, List<String> tags) {
 
     public StreamPlacement {
         tags = List.copyOf(tags);
+    }
+
+    /** The same with further tags. */
+    public StreamPlacement and(List<String> more) {
+        return new StreamPlacement(
+                cluster, Stream.concat(tags.stream(), more.stream()).toList());
     }
 }

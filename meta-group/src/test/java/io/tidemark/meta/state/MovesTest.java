@@ -1,0 +1,113 @@
+package io.tidemark.meta.state;
+
+import static io.tidemark.meta.Samples.group;
+import static io.tidemark.meta.Samples.peer;
+import static io.tidemark.meta.Samples.replicated;
+import static io.tidemark.meta.Samples.stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.meta.Move;
+import io.tidemark.meta.Replicas;
+import io.tidemark.meta.Replicas.Healing;
+import io.tidemark.meta.Samples;
+import io.tidemark.meta.StreamId;
+import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaReply;
+import io.tidemark.raft.PeerId;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.StreamPlacement;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Moves that are cancelled at each of their steps. */
+class MovesTest {
+    private static final StreamId STREAM = new StreamId("stream-1");
+    private static final List<PeerId> ORIGIN = List.of(peer("n1"), peer("n2"), peer("n3"));
+    private static final StreamConfig CONFIG = replicated(stream("S", "s"), 3);
+
+    private final MetaMachineFixture meta = new MetaMachineFixture();
+
+    @BeforeEach
+    void theFourthNodeIsToReplaceTheThird() {
+        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        List.of("n2", "n3", "n4").forEach(name -> meta.apply(new MetaCommand.PutNode(Samples.node(name))));
+        meta.apply(Samples.createStream(1, CONFIG, "n1", "n2", "n3"));
+        meta.apply(new MetaCommand.PlaceStream(
+                STREAM,
+                CONFIG.withPlacement(new StreamPlacement("", List.of("ssd"))),
+                List.of(peer("n1"), peer("n2"), peer("n4")),
+                replicas().revision(),
+                new Move.Wish(Move.Cause.RELOCATION, ""),
+                group(9)));
+    }
+
+    @Test
+    void theConfigIsBackAtOnceAndNoPhaseChangesBeforeTheGroupHasHalted() {
+        meta.apply(new MetaCommand.CancelMove(STREAM));
+
+        assertThat(meta.image().stream(1).orElseThrow().config().placement()).isEqualTo(StreamPlacement.ANYWHERE);
+        assertThat(replicas().destination()).isEqualTo(ORIGIN);
+        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.RETIRING, peer("n4"), Healing.JOINING));
+    }
+
+    @Test
+    void aPeerThatNeverCameInOnlyDropsItsCopy() {
+        meta.apply(new MetaCommand.CancelMove(STREAM));
+        halt();
+
+        assertThat(replicas().peers()).isEqualTo(ORIGIN);
+        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n4"), Healing.RETIRED));
+        assertThat(replicas().move()).isNull();
+    }
+
+    @Test
+    void aChangeThatWasUnderWayIsUndoneByAnother() {
+        meta.apply(new MetaCommand.CancelMove(STREAM));
+        long before = replicas().revision();
+        advance("n4", "n3", "n3");
+        meta.apply(new MetaCommand.ReportHalted(STREAM, before));
+        assertThat(replicas().isDiverted()).isTrue();
+
+        halt();
+
+        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.JOINING, peer("n4"), Healing.RETIRING));
+    }
+
+    @Test
+    void theNewPeerStaysWhereTheOldOneHasLeftTheCluster() {
+        meta.apply(new MetaCommand.RemoveNode(peer("n3")));
+        meta.apply(new MetaCommand.CancelMove(STREAM));
+        halt();
+
+        assertThat(replicas().peers()).containsExactly(peer("n1"), peer("n2"), peer("n4"));
+    }
+
+    @Test
+    void aPeerThatIsOutAndAwayHoldsNothingUp() {
+        advance("n4", "n3");
+
+        assertThat(meta.refusal(new MetaCommand.CancelMove(STREAM)))
+                .isEqualTo(JetStreamApiError.RECONFIGURATION_NOT_IN_PROGRESS);
+        assertThat(meta.apply(new MetaCommand.ReportDamaged(
+                        STREAM, peer("n1"), replicas().revision())))
+                .isInstanceOf(MetaReply.Done.class);
+    }
+
+    private void advance(String... nodes) {
+        for (String node : nodes) {
+            meta.apply(new MetaCommand.AdvanceHealing(
+                    STREAM, peer(node), replicas().revision()));
+        }
+    }
+
+    private void halt() {
+        meta.apply(new MetaCommand.ReportHalted(STREAM, replicas().revision()));
+    }
+
+    private Replicas replicas() {
+        return meta.image().stream(1).orElseThrow().replicas();
+    }
+}
