@@ -1,12 +1,15 @@
 package io.tidemark.cluster;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +87,19 @@ final class TestNode implements AutoCloseable {
             running.destroyForcibly();
             awaitEnd(running);
         }
+    }
+
+    /** Ends it cleanly, so that its store is flushed, and waits until it is gone. */
+    void stop() {
+        signal("TERM");
+        awaitEnd(Objects.requireNonNull(process));
+    }
+
+    /** The log of its member of the meta group. */
+    Path metaLog() throws IOException {
+        Properties identity = new Properties();
+        identity.load(new StringReader(Files.readString(directory.resolve("jetstream/node-identity"))));
+        return directory.resolve("jetstream/raft/groups/" + identity.getProperty("cluster") + "/current");
     }
 
     /** Sends a signal by name. */

@@ -26,7 +26,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /** What stands behind the gateway: the links to other nodes and the store, as far as the configuration asks for them. */
 final class Backend implements AutoCloseable {
-    /** What this version knows. */
-    static final int FEATURE_LEVEL = 1;
+    /** Nodes send each other entries and rows as they store them: what a build knows is its format. */
+    static final int FEATURE_LEVEL = StoreFormat.CURRENT;
 
     private static final Logger LOG = LoggerFactory.getLogger(Backend.class);
 
@@ -175,11 +174,6 @@ final class Backend implements AutoCloseable {
 
     Optional<RatisHost> host() {
         return store().map(StoreStack::host);
-    }
-
-    /** Completes when only a new start of the node helps its store. */
-    CompletableFuture<Void> storeLost() {
-        return host().map(RatisHost::storeLost).orElseGet(CompletableFuture::new);
     }
 
     /** This node's member of the stream's group; empty where it isn't here, or has failed. */

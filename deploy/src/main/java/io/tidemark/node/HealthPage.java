@@ -5,20 +5,22 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.node.Monitoring.Answer;
 import io.tidemark.node.Monitoring.Query;
-import io.tidemark.node.config.NodeConfig;
+import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.RatisHost;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /healthz}: whether this node, or an account, a stream or a consumer on it, is well. */
 final class HealthPage implements Page {
-    private final NodeConfig config;
+
     private final Supplier<@Nullable Backend> backend;
 
-    HealthPage(NodeConfig config, Supplier<@Nullable Backend> backend) {
-        this.config = config;
+    HealthPage(Supplier<@Nullable Backend> backend) {
+
         this.backend = backend;
     }
 
@@ -113,10 +115,9 @@ final class HealthPage implements Page {
             return ailment(503, Kind.JETSTREAM, "JetStream has not established contact with a meta leader");
         }
         if (asset.account.isEmpty()) {
-            return Optional.empty();
+            return ofNode(behind.store().get());
         }
-        if (config.authorization().jetStreamAccounts().stream()
-                .noneMatch(account -> account.name().equals(asset.account))) {
+        if (behind.store().get().accounts().limits(asset.account) == null) {
             return ailment(404, Kind.ACCOUNT, "JetStream account \"" + asset.account + "\" not found");
         }
         return asset.stream.isEmpty() ? Optional.empty() : ofStream(behind, asset);
@@ -125,6 +126,25 @@ final class HealthPage implements Page {
     private static String missing(Backend behind) {
         String neighbours = behind.missingNeighbours();
         return neighbours.isEmpty() ? behind.missingStreams() : neighbours;
+    }
+
+    /** The disk, and each replica that has failed or is being repaired. One that is only starting is no ailment. */
+    private static Optional<Ailment> ofNode(StoreStack store) {
+        RatisHost host = store.host();
+        Set<GroupId> damaged = host.damaged().keySet();
+        return store.diskTrouble()
+                .map(trouble -> "JetStream can't store: " + trouble)
+                .or(() -> store.meta().image().streams().groups().stream()
+                        .map(group -> group.iterator().next())
+                        .filter(stream -> stream.peers().contains(host.self()))
+                        .filter(stream -> damaged.contains(stream.group())
+                                || host.hasFailed(stream.group())
+                                || stream.replicas().isUnderRepair(host.self()))
+                        .findFirst()
+                        .map(stream -> "JetStream stream '" + stream.account() + " > "
+                                + stream.config().name()
+                                + "' is not current: its replica here has failed, or is being repaired"))
+                .map(error -> new Ailment(503, Kind.JETSTREAM, error));
     }
 
     private static Optional<Ailment> ofStream(Backend behind, Asset asset) {

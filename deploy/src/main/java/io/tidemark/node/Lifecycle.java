@@ -60,7 +60,9 @@ final class Lifecycle {
         started.complete(null);
         Backend backend = node.backend();
         if (backend != null) {
-            backend.storeLost().thenRun(() -> run("restart", this::endToStartAgain));
+            backend.store()
+                    .ifPresent(store ->
+                            store.needsRestart().thenAccept(reason -> run("restart", () -> endToStartAgain(reason))));
         }
         return exitStatus.join();
     }
@@ -114,11 +116,11 @@ final class Lifecycle {
     }
 
     /** What was acknowledged and isn't in the store is in the Raft logs, as after a crash. */
-    private void endToStartAgain() {
+    private void endToStartAgain(String reason) {
         if (!ending.compareAndSet(false, true)) {
             return;
         }
-        LOG.error("The store takes nothing any more, though the disk does: this node starts again");
+        LOG.error("{}: this node starts again", reason);
         try {
             node.close();
         } catch (RuntimeException failed) {

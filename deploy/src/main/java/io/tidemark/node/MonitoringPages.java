@@ -35,7 +35,7 @@ final class MonitoringPages {
         jetStream = new JetStreamPages(config, facts, backend);
         node = new NodePage(configured, facts, gateway, cluster, jetStream, use, monitoring);
         accounts = new AccountPages(configured, facts, use);
-        health = new HealthPage(config, backend);
+        health = new HealthPage(backend);
         raft = new RaftPage(config, facts, backend);
         pages.put("varz", (json, query) -> node.varz(json));
         pages.put("jsz", jetStream::jsz);

@@ -19,19 +19,15 @@ import io.tidemark.meta.founding.Membership;
 import io.tidemark.meta.founding.Neighbours;
 import io.tidemark.meta.founding.NodeIdentity;
 import io.tidemark.meta.leader.PlacementPolicy;
+import io.tidemark.meta.leader.Takeover;
 import io.tidemark.meta.reconcile.Reconciler;
-import io.tidemark.meta.state.MetaTables;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.Leadership;
-import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.ratis.RatisConfig;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.Store;
-import io.tidemark.storage.Table;
-import io.tidemark.storage.rocks.RocksOptions;
 import io.tidemark.storage.rocks.RocksStore;
 import io.tidemark.stream.GroupRuntime;
 import io.tidemark.stream.LeaderLink;
@@ -43,12 +39,6 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.ServerLimits;
 import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.state.ConsumerTables;
-import io.tidemark.stream.state.StreamTables;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -78,7 +68,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStack.class);
-    private static final int STREAM_THREADS = 2;
+    private static final int STREAM_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
     /** What consumers' leaders may take to record how far they are. */
     private static final Duration RETIREMENT = Duration.ofSeconds(2);
 
@@ -93,7 +83,8 @@ final class StoreStack implements AutoCloseable {
     private final ExecutorService streamThreads = Executors.newFixedThreadPool(STREAM_THREADS, named("streams"));
     private final NodeConfig config;
     private final ConfiguredAccounts accounts;
-    private final Store store;
+    private final StoreDirectory directory;
+    private final RocksStore store;
     private final RatisHost host;
     private final MetaGroup meta;
     private final StreamGroups groups;
@@ -128,8 +119,10 @@ final class StoreStack implements AutoCloseable {
         StandaloneNode alone = new StandaloneNode();
         SecureRandom random = new SecureRandom();
         LongSupplier wallNanos = StoreStack::wallNanos;
-        store = RocksStore.open(config.jetStream().storeDirectory().resolve("store"), tables(), rocksOptions());
-        host = RatisHost.open(raftConfig(around), store, wallNanos, () -> routes == null ? alone : routes);
+        directory = new StoreDirectory(config.jetStream().storeDirectory());
+        store = directory.open(routes != null);
+        host = RatisHost.open(
+                raftConfig(around, directory.logs()), store, wallNanos, () -> routes == null ? alone : routes);
         MetaLink metaLink = routes == null ? alone : routes.metaLink();
         meta = new MetaGroup(
                 host,
@@ -178,8 +171,9 @@ final class StoreStack implements AutoCloseable {
         RoutedStreamClient routed =
                 new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta.client()), timer);
         client = routed;
-        Path scratch = emptied(config.jetStream().storeDirectory().resolve("restore"));
-        api = new ApiRouter(new ApiServices(meta.client(), client, replies, accounts, server, wallNanos, scratch));
+
+        api = new ApiRouter(
+                new ApiServices(meta.client(), client, replies, accounts, server, wallNanos, directory.scratch()));
         gateway.serve(api);
         if (routes != null) {
             serve(routes, stores);
@@ -291,6 +285,21 @@ final class StoreStack implements AutoCloseable {
         return joined && meta.leader() != null;
     }
 
+    /** Completes, with the reason, when only a new start of the node helps. */
+    CompletableFuture<String> needsRestart() {
+        return host.storeLost()
+                .thenApply(lost -> "The store takes nothing any more, though the disk does")
+                .applyToEither(membership.damaged().thenApply(found -> "The metadata is damaged"), reason -> reason);
+    }
+
+    /** What is wrong with the disk; empty where nothing is. */
+    Optional<String> diskTrouble() {
+        if (host.isDiskFull()) {
+            return Optional.of("the disk is nearly full");
+        }
+        return store.isFailing() ? Optional.of("writes to the store fail") : Optional.empty();
+    }
+
     /** What clients would miss now; empty where nothing is missing, or only other nodes can bring it. */
     String missing() {
         if (membership.isMember() && meta.group().isEmpty()) {
@@ -349,7 +358,21 @@ final class StoreStack implements AutoCloseable {
         for (ExecutorService executor : List.of(metaThread, timer, streamThreads)) {
             executor.shutdownNow();
         }
-        store.close();
+        try {
+            store.close();
+        } finally {
+            if (store.isDamaged() && isReplaceable()) {
+                directory.setAside("a compaction has met damaged bytes");
+            }
+        }
+    }
+
+    /** Whether other nodes hold all that this one does. A damaged store with the only copy of a stream stays: it can be read. */
+    private boolean isReplaceable() {
+        MetaImage image = meta.image();
+        return joined
+                && image.nodes().size() >= 3
+                && Takeover.lost(image, host.self()).isEmpty();
     }
 
     private Membership.Setup setup(NodeAddresses addresses) {
@@ -392,12 +415,19 @@ final class StoreStack implements AutoCloseable {
         return cluster == null ? "" : cluster.name();
     }
 
-    private static RatisConfig raftConfig(Surroundings around) {
+    private static RatisConfig raftConfig(Surroundings around, Path logs) {
         NodeConfig.Cluster cluster = around.config().cluster();
-        Path logs = around.config().jetStream().storeDirectory().resolve("raft");
+
         if (cluster == null) {
             return new RatisConfig(
-                    logs, around.identity().peer(), "127.0.0.1", 0, "127.0.0.1", ClusterSecret.drawn(), null, tables());
+                    logs,
+                    around.identity().peer(),
+                    "127.0.0.1",
+                    0,
+                    "127.0.0.1",
+                    ClusterSecret.drawn(),
+                    null,
+                    StoreDirectory.tables());
         }
         return new RatisConfig(
                 logs,
@@ -407,7 +437,7 @@ final class StoreStack implements AutoCloseable {
                 around.addresses().host(),
                 ClusterSecret.of(cluster.name(), cluster.credentials()),
                 Backend.tls(cluster),
-                tables());
+                StoreDirectory.tables());
     }
 
     /** Where the node listens for replication; 0 for a port that is drawn. */
@@ -418,39 +448,8 @@ final class StoreStack implements AutoCloseable {
         return cluster.listen().port() > 0 ? cluster.listen().port() + RAFT_PORT_DISTANCE : 0;
     }
 
-    private static List<Table> tables() {
-        List<Table> tables = new ArrayList<>(StreamTables.MESSAGE_TABLES);
-        tables.add(ConsumerTables.CONSUMERS);
-        tables.add(MetaTables.META);
-        tables.add(RaftTables.GROUP_STATE);
-        return tables.stream().distinct().toList();
-    }
-
-    private static RocksOptions rocksOptions() {
-        String home = System.getProperty("tidemark.home", "");
-        Path nativeDirectory = Path.of(home, "lib", "native");
-        return !home.isEmpty() && Files.isDirectory(nativeDirectory)
-                ? RocksOptions.defaults().withNativeLibraryDirectory(nativeDirectory)
-                : RocksOptions.defaults();
-    }
-
     private CompletableFuture<StreamResponse> askLeader(StreamRequest request) {
         return client.ask(request, OTHERS_DEADLINE);
-    }
-
-    /** Half-received backups of the last run are of no use any more. */
-    private static Path emptied(Path directory) {
-        try {
-            Files.createDirectories(directory);
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(directory)) {
-                for (Path file : left) {
-                    Files.delete(file);
-                }
-            }
-            return directory;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static long wallNanos() {

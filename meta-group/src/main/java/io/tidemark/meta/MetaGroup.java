@@ -112,6 +112,18 @@ public final class MetaGroup {
         return host.destroy(id);
     }
 
+    /**
+     * Gives this node's damaged member up, so that an empty one can be started and filled. Its data is dropped only once a
+     * majority of the others has taken it out: before, they may count on what it has acknowledged.
+     *
+     * @return the revision that the group had then
+     */
+    public CompletableFuture<Long> giveUp(GroupId id, Supplier<List<PeerId>> others) {
+        return new Submission(new MetaRequest.Dismiss(self()), this, link, thread, others)
+                .start()
+                .thenCompose(out -> host.leave(id).thenApply(dropped -> ((MetaResponse.Revision) out).revision()));
+    }
+
     public PeerId self() {
         return host.self();
     }
@@ -217,6 +229,9 @@ public final class MetaGroup {
                     "not the meta leader",
                     member.leadership().leader()));
         }
+        if (request instanceof MetaRequest.Dismiss dismiss) {
+            return dismiss(member, dismiss.peer()).exceptionally(MetaGroup::refusal);
+        }
         CompletableFuture<MetaResponse> answer = request instanceof MetaRequest.Propose propose
                 ? intake.propose(member, propose.command(), propose.asker())
                 : member.read().thenApply(MetaGroup::revisionOf);
@@ -237,6 +252,20 @@ public final class MetaGroup {
 
     public PlacementPolicy policy() {
         return policy;
+    }
+
+    /** The peer stays out until it has an empty member: only one that answers is taken in again. */
+    private CompletableFuture<MetaResponse> dismiss(Group<MetaCommand, MetaReply> member, PeerId peer) {
+        List<Peer> members = host.committedMembers(member.id()).orElse(List.of());
+        if (members.isEmpty() || peer.equals(self())) {
+            return now(new MetaResponse.Unavailable(Reason.OVERLOADED, "the meta group's members are changing", null));
+        }
+        List<Peer> rest =
+                members.stream().filter(other -> !other.id().equals(peer)).toList();
+        CompletableFuture<Void> out = rest.equals(members)
+                ? CompletableFuture.completedFuture(null)
+                : host.changeMembers(member.id(), members, rest);
+        return out.thenCompose(committed -> member.read()).thenApply(MetaGroup::revisionOf);
     }
 
     private static MetaResponse revisionOf(View view) {

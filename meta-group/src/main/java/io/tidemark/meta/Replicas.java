@@ -81,9 +81,15 @@ public record Replicas(
         return new Replicas(peers, begun, healing, revision, null, move);
     }
 
-    /** Whether the peer's copy is lost or damaged. */
+    /** Whether the peer's copy is being repaired or moved. */
     public boolean isHealing(PeerId peer) {
         return healing.containsKey(peer);
+    }
+
+    /** Whether the peer has lost its copy, and isn't filled again yet. */
+    public boolean isUnderRepair(PeerId peer) {
+        Healing phase = healing.get(peer);
+        return phase == Healing.REMOVING || phase == Healing.REMOVED || phase == Healing.STAGING;
     }
 
     /** The members that the group should have now: a copy that is to be dropped must not count. */

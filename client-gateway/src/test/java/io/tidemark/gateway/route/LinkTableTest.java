@@ -23,10 +23,7 @@ final class LinkTableTest {
     void aHelloThatComesAfterTheLinksEndDoesntKeepTheNextOneOut() throws IOException {
         try (LinkPort port = new LinkPort(config(List.of()))) {
             String address = "127.0.0.1:" + port.listen(line -> new Silence());
-            LinkTable table = new LinkTable(
-                    config(List.of(address)),
-                    new PeerId("n1", "00000001"),
-                    new SubjectRouter(new StreamSubjects(), new HeapBudget(1 << 20).subscriptions(), bound -> 0));
+            LinkTable table = table(List.of(address));
             table.announce(announcement("n1"));
             dial(table, port, 0);
             table.down(links.get(0));
@@ -39,6 +36,23 @@ final class LinkTableTest {
             assertThat(table.hello(links.get(1), announcement("n2"))).isTrue();
             assertThat(table.up()).containsOnlyKeys("n2").containsValue(links.get(1));
         }
+    }
+
+    @Test
+    void anOlderBuildIsRefusedAndANewerOneDecidesItself() {
+        LinkTable table = table(List.of());
+        table.announce(announcement("n1", 5));
+        LinkJudge judge = new LinkJudge("c", table);
+
+        assertThat(judge.judge("c", announcement("n2", 4))).contains("n2 runs an older build (feature level 4)");
+        assertThat(judge.judge("c", announcement("n2", 6))).isNull();
+    }
+
+    private static LinkTable table(List<String> seeds) {
+        return new LinkTable(
+                config(seeds),
+                new PeerId("n1", "00000001"),
+                new SubjectRouter(new StreamSubjects(), new HeapBudget(1 << 20).subscriptions(), bound -> 0));
     }
 
     private void dial(LinkTable table, LinkPort port, long afterNanos) {
@@ -54,6 +68,10 @@ final class LinkTableTest {
     }
 
     static Announcement announcement(String node) {
+        return announcement(node, 1);
+    }
+
+    private static Announcement announcement(String node, int featureLevel) {
         return new Announcement(
                 new PeerId(node, "00000001"),
                 node,
@@ -63,7 +81,7 @@ final class LinkTableTest {
                 node + ":7222",
                 node + ":6222",
                 node + ":4222",
-                1);
+                featureLevel);
     }
 
     private static final class Silence implements Line.End {

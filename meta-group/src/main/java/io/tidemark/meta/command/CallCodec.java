@@ -21,6 +21,8 @@ public final class CallCodec {
                     .setGroup(stepDown.group().toString())
                     .setPreferred(stepDown.wanted().preferred())
                     .addAllTags(stepDown.wanted().tags()));
+        } else if (request instanceof MetaRequest.Dismiss dismiss) {
+            message.setDismiss(dismiss.peer().toString());
         } else if (request instanceof MetaRequest.AwaitRevision await) {
             message.setAwaitRevision(await.revision());
         } else {
@@ -40,6 +42,7 @@ public final class CallCodec {
                         new Successor(
                                 message.getStepDown().getPreferred(),
                                 message.getStepDown().getTagsList()));
+            case DISMISS -> new MetaRequest.Dismiss(PeerId.parse(message.getDismiss()));
             case CURRENT_REVISION -> new MetaRequest.CurrentRevision();
             case KIND_NOT_SET -> throw new IllegalArgumentException("unknown meta request");
         };

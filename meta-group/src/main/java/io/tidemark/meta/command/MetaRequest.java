@@ -2,6 +2,7 @@ package io.tidemark.meta.command;
 
 import io.tidemark.meta.Successor;
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.PeerId;
 
 /** What one node's member of the meta group asks another's. */
 public sealed interface MetaRequest {
@@ -14,6 +15,9 @@ public sealed interface MetaRequest {
 
     /** To the node that leads the group: hand it over. */
     record StepDown(GroupId group, Successor wanted) implements MetaRequest {}
+
+    /** To the leader: this node's member is damaged and doesn't run. Answer once the group counts on it no longer. */
+    record Dismiss(PeerId peer) implements MetaRequest {}
 
     /** To any node: answer once its image has this revision. */
     record AwaitRevision(long revision) implements MetaRequest {}

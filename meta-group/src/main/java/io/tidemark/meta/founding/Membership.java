@@ -41,7 +41,15 @@ public final class Membership {
     private final ScheduledExecutorService thread;
     private final RandomGenerator random;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private final CompletableFuture<Void> damaged = new CompletableFuture<>();
     private boolean hosting;
+
+    /** Whether the start of this node's member has found it damaged. */
+    private boolean needsRefill;
+
+    /** Images before this revision are the history that an emptied member is filled with: nobody may act on them. */
+    private long refilledAt;
+
     private boolean busy;
     private boolean closed;
     private String said = "";
@@ -91,7 +99,10 @@ public final class Membership {
         this.random = random;
     }
 
-    /** Any thread. Completes when the cluster's image shows this node; fails where its meta group's data is lost. */
+    /**
+     * Any thread. Completes when the cluster's image shows this node; fails where its meta group's data is lost and
+     * there is no cluster to fill it again.
+     */
     public CompletableFuture<Void> start() {
         neighbours.watch(() -> thread.execute(this::step));
         meta.watch(image -> step());
@@ -101,6 +112,11 @@ public final class Membership {
 
     public void stop() {
         thread.execute(() -> closed = true);
+    }
+
+    /** Completes where the running member of a cluster turns out to be damaged: the node's next start repairs it. */
+    public CompletableFuture<Void> damaged() {
+        return damaged.copy();
     }
 
     /** Any thread: whether this node belongs to a cluster, as far as it remembers. */
@@ -170,13 +186,20 @@ public final class Membership {
         if (failure != null) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
             say("will be tried again: " + cause);
-            if (cause instanceof DamagedGroupException) {
+            if (cause instanceof DamagedGroupException && setup.clustered() && isMember()) {
+                LOG.error(
+                        "the metadata is damaged here, and is filled again once the other nodes agree: {}",
+                        cause.getMessage());
+                needsRefill = true;
+            } else if (cause instanceof DamagedGroupException) {
                 joined.completeExceptionally(cause);
             }
             return;
         }
         announce();
-        if (identity.stage() == Stage.MEMBER && present(meta.image())) {
+        if (identity.stage() == Stage.MEMBER
+                && present(meta.image())
+                && meta.image().revision() >= refilledAt) {
             joined.complete(null);
         }
     }
@@ -231,15 +254,40 @@ public final class Membership {
                         thread);
     }
 
-    /** A member's group is on its disk; what isn't is lost, and never made again under the same incarnation. */
+    /** A member's group is on its disk; what isn't is lost, and made again only once the others have let it go. */
     private CompletableFuture<?> stay() {
         String clusterId = identity.clusterId();
         GroupId group = MetaGroup.groupId(clusterId);
+        if (needsRefill) {
+            return refill(clusterId);
+        }
+        if (hosting && setup.clustered() && host.damaged().containsKey(group)) {
+            damaged.complete(null);
+        }
         if (!hosting && !host.onDisk().contains(group)) {
             return CompletableFuture.failedFuture(new DamagedGroupException(
                     "the meta group of cluster " + clusterId + " isn't on this node's disk any more"));
         }
         return hosted(clusterId, List.of()).thenComposeAsync(started -> enrolled(clusterId), thread);
+    }
+
+    private CompletableFuture<?> refill(String clusterId) {
+        return meta.giveUp(MetaGroup.groupId(clusterId), () -> fellows(clusterId))
+                .thenComposeAsync(
+                        revision -> {
+                            LOG.info("the damaged metadata is dropped: the other nodes fill it again");
+                            needsRefill = false;
+                            refilledAt = revision;
+                            return hosted(clusterId, List.of());
+                        },
+                        thread);
+    }
+
+    private List<PeerId> fellows(String clusterId) {
+        return neighbours.present().stream()
+                .filter(other -> other.clusterId().equals(clusterId))
+                .map(Announcement::id)
+                .toList();
     }
 
     private CompletableFuture<?> hosted(String clusterId, List<Peer> founders) {
@@ -256,13 +304,10 @@ public final class Membership {
                 shown != null && shown.raft().id().equals(host.self())
                         ? shown.raft().kind()
                         : Peer.Kind.LISTENER);
-        if (wanted.equals(shown)) {
+        if (wanted.equals(shown) || meta.image().revision() < refilledAt) {
             return CompletableFuture.completedFuture(null);
         }
-        List<PeerId> others = neighbours.present().stream()
-                .filter(other -> other.clusterId().equals(clusterId))
-                .map(Announcement::id)
-                .toList();
+        List<PeerId> others = fellows(clusterId);
         return meta.submit(new MetaCommand.PutNode(wanted), () -> others).thenAccept(Membership::refused);
     }
 

@@ -1,15 +1,11 @@
 package io.tidemark.meta.founding;
 
 import io.tidemark.raft.PeerId;
+import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -108,20 +104,8 @@ public final class NodeIdentity {
                 + "\ncluster=" + next.clusterId
                 + "\ngranted=" + next.grantedTo
                 + "\nend=\n";
-        Path aside = file.resolveSibling(FILE + ".new");
         try {
-            try (FileChannel channel = FileChannel.open(
-                    aside, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-                ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-                channel.force(true);
-            }
-            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-                directory.force(true);
-            }
+            DurableFiles.write(file, text);
         } catch (IOException e) {
             throw new UncheckedIOException("node identity " + file, e);
         }

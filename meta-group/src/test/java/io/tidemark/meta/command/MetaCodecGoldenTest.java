@@ -140,6 +140,7 @@ class MetaCodecGoldenTest {
         List<MetaRequest> requests = List.of(
                 new MetaRequest.Propose(COMMANDS.get(3), "n2"),
                 new MetaRequest.AwaitRevision(17),
+                new MetaRequest.Dismiss(Samples.peer("n2")),
                 new MetaRequest.StepDown(Samples.group(7), new Successor("n2", List.of("ssd"))),
                 new MetaRequest.CurrentRevision());
         for (MetaRequest request : requests) {

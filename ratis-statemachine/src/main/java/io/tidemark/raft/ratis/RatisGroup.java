@@ -451,6 +451,10 @@ final class RatisGroup<C extends Command, R, E>
         return leadership().role() == Role.DOWN;
     }
 
+    boolean hasFailed() {
+        return failure != null;
+    }
+
     /** The member is closed: what waits is refused. */
     void stop() {
         stopped = true;

@@ -24,6 +24,7 @@ import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +185,19 @@ public final class RatisHost implements GroupHost {
     public static RatisHost open(
             RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer) {
         return open(config, store, wallClockNanos, transfer, Disk.REAL);
+    }
+
+    /**
+     * Notes durably that the content of all groups with a log in the directory is lost: none of them starts again until it
+     * has been repaired. Called while no host runs there.
+     */
+    public static void condemnAll(Path directory, String reason) throws IOException {
+        GroupFiles files = new GroupFiles(directory);
+        for (GroupId id : files.held()) {
+            if (files.holds(id)) {
+                files.noteDamage(id, reason);
+            }
+        }
     }
 
     static RatisHost open(
@@ -438,6 +452,12 @@ public final class RatisHost implements GroupHost {
     /** Whether the disk has so little room that new messages must be refused. */
     public boolean isDiskFull() {
         return reserve.isFull();
+    }
+
+    /** Whether the group's member here has stopped for an error, and isn't open again yet. */
+    public boolean hasFailed(GroupId id) {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        return group != null && group.hasFailed();
     }
 
     /** Completes when the store takes nothing any more though the disk does: only a new start of the node helps. */

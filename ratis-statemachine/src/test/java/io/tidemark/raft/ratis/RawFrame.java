@@ -17,7 +17,7 @@ record RawFrame(int kind, long number, Bytes payload) {
 
     private static final int HELLO = 1;
     private static final int PROOF = 8;
-    private static final Bytes VERSION = Bytes.utf8("tidemark-raft 2");
+    private static final Bytes VERSION = Bytes.utf8("tidemark-raft 3");
 
     static RawFrame read(DataInputStream in) throws IOException {
         int size = in.readInt();

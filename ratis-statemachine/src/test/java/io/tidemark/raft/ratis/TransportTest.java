@@ -71,7 +71,7 @@ class TransportTest {
 
     private static void greet(Socket socket) throws IOException {
         byte[] nonce = ClusterSecret.nonce();
-        send(socket, HELLO, joined("tidemark-raft 2".getBytes(StandardCharsets.UTF_8), nonce));
+        send(socket, HELLO, joined("tidemark-raft 3".getBytes(StandardCharsets.UTF_8), nonce));
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] payload = new byte[in.readInt()];
         assertThat(in.readByte()).isEqualTo((byte) HELLO);

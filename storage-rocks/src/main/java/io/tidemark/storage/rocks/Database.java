@@ -73,6 +73,7 @@ final class Database {
     private final FlushOptions wholeFlush;
     private boolean open = true;
     private volatile boolean failing;
+    private volatile boolean damaged;
 
     Database(Path directory, List<Table> tables, RocksOptions options) {
         NativeLibrary.load(options.nativeLibraryDirectory());
@@ -104,7 +105,7 @@ final class Database {
             wholeFlush = own(new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true));
         } catch (RocksDBException e) {
             freeAll();
-            throw failure("open " + directory, e);
+            throw openFailure(directory, e);
         }
     }
 
@@ -198,8 +199,7 @@ final class Database {
         try {
             rocks.write(options, batch);
         } catch (RocksDBException e) {
-            failing = true;
-            throw failure("write", e);
+            throw writeFailure("write", e);
         } finally {
             leave();
         }
@@ -212,8 +212,7 @@ final class Database {
             rocks.flush(wholeFlush, handles);
             failing = false;
         } catch (RocksDBException e) {
-            failing = true;
-            throw failure("flush", e);
+            throw writeFailure("flush", e);
         } finally {
             leave();
         }
@@ -257,6 +256,26 @@ final class Database {
         };
     }
 
+    /** A file that the database names and that isn't there is damage, too. */
+    private static StorageException openFailure(Path directory, RocksDBException e) {
+        return String.valueOf(e.getMessage()).contains("No such file")
+                ? new CorruptException("RocksDB can't open " + directory + ": " + e.getMessage(), e)
+                : readFailure("open " + directory, e);
+    }
+
+    private StorageException writeFailure(String what, RocksDBException e) {
+        if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
+            damaged = true;
+        }
+        failing = true;
+        return failure(what, e);
+    }
+
+    /** See {@link RocksStore#isDamaged}. */
+    boolean isDamaged() {
+        return damaged;
+    }
+
     static StorageException failure(String what, RocksDBException e) {
         return new StorageException("RocksDB can't " + what + ": " + e.getMessage(), e);
     }
@@ -295,7 +314,7 @@ final class Database {
                     .map(name -> Bytes.wrap(name).utf8())
                     .toList();
         } catch (RocksDBException e) {
-            throw failure("list the tables of " + directory, e);
+            throw openFailure(directory, e);
         }
     }
 

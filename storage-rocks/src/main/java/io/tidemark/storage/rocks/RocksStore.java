@@ -181,6 +181,11 @@ public final class RocksStore implements Store {
         return database.isFailing();
     }
 
+    /** Whether a compaction has met damaged bytes. Writes fail from then on, and will again after each opening. */
+    public boolean isDamaged() {
+        return database.isDamaged();
+    }
+
     @Override
     public long unflushedBytes() {
         return unflushedBytes.get();

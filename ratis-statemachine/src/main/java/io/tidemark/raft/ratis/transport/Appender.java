@@ -471,7 +471,11 @@ final class Appender extends LogAppenderBase {
     /** What is under way behind it will be refused as well, and is no news then. */
     private void inconsistent(Sent sent, AppendAnswer answer) {
         forget();
-        long next = getNextIndexForInconsistency(sent.firstIndex(), answer.nextIndex());
+        // Ratis never goes back behind what a follower has acknowledged.
+        // But a shortened file or a restored disk takes that away.
+        boolean hasForgotten = answer.nextIndex() <= getFollower().getMatchIndex();
+        long next =
+                hasForgotten ? answer.nextIndex() : getNextIndexForInconsistency(sent.firstIndex(), answer.nextIndex());
         LOG.info("{}: the follower lacks what is before {}, next={}", this, sent.firstIndex(), next);
         getFollower().setNextIndex(next);
         match(answer);
@@ -516,7 +520,7 @@ final class Appender extends LogAppenderBase {
 
     private void installed(long index) {
         FollowerInfo follower = getFollower();
-        if (index < follower.getMatchIndex()) {
+        if (index < Math.min(follower.getMatchIndex(), follower.getNextIndex())) {
             return; // An answer of long ago.
         }
         forget();

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
  * ClusterSecret}. Owned by the connection's event loop.
  */
 abstract class Greeting {
-    /** The protocol with its version; in front of the dialling node's nonce. */
-    static final String VERSION = "tidemark-raft 2";
+    /** In front of the dialling node's nonce. Raised when frames change, or entries that older builds can't apply come. */
+    static final String VERSION = "tidemark-raft 3";
 
     /** Of a frame from a node that has proved nothing yet. */
     static final int BYTES_MAX = 512;
@@ -53,6 +53,9 @@ abstract class Greeting {
                 if (kind != FrameKind.HELLO
                         || payload.length != version.length + ClusterSecret.NONCE_BYTES
                         || !Arrays.equals(payload, 0, version.length, version, 0, version.length)) {
+                    if (kind == FrameKind.HELLO) {
+                        out.accept(Frames.encode(FrameKind.REFUSAL, version));
+                    }
                     throw new IOException("not greeted in " + VERSION);
                 }
                 theirNonce = Arrays.copyOfRange(payload, version.length, payload.length);
@@ -82,6 +85,10 @@ abstract class Greeting {
 
         @Override
         boolean take(FrameKind kind, byte[] payload) throws IOException {
+            if (kind == FrameKind.REFUSAL) {
+                String theirs = new String(payload, StandardCharsets.US_ASCII).replaceAll("\\P{Print}", "?");
+                throw new IOException("the other node speaks " + theirs + ", this one " + VERSION);
+            }
             if (kind != FrameKind.HELLO || payload.length < ClusterSecret.NONCE_BYTES) {
                 throw new IOException("not greeted in " + VERSION);
             }

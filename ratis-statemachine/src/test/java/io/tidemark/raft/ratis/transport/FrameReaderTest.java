@@ -115,6 +115,10 @@ class FrameReaderTest {
         channel.writeInbound(frame(FrameKind.HELLO, 0, "tidemark-raft 1"));
 
         assertThat(channel.isOpen()).isFalse();
+        assertThat(payload(said.get(0))).asString(StandardCharsets.UTF_8).isEqualTo(Greeting.VERSION);
+        assertThatThrownBy(() -> new Greeting.Dialling(secret, said::add)
+                        .take(FrameKind.REFUSAL, "tidemark-raft 9".getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContainingAll("tidemark-raft 9", Greeting.VERSION);
     }
 
     @Test

@@ -1,0 +1,90 @@
+package io.tidemark.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.api.StreamConfiguration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damage to what all of a node's streams stand on heals from the other nodes, without an operator. */
+@SuppressWarnings("try") // A connection's close may be interrupted.
+class DamagedNodeIT {
+    private static final int MESSAGES = 30;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void oneDamageAfterTheOtherHeals() throws Exception {
+        try (TestCluster cluster = TestCluster.three(directory)) {
+            TestNode hit = cluster.node("n3");
+            Path files = hit.directory().resolve("jetstream");
+            fill(cluster, hit, "ALONE", 1);
+            fill(cluster, cluster.node("n1"), "S", 3);
+            awaitHolding(cluster, hit, 2 * MESSAGES);
+
+            // The metadata's log is gone. The stream that only this node has must stay.
+            hit.kill();
+            Trees.delete(hit.metaLog());
+            hit.start();
+            awaitHolding(cluster, hit, 2 * MESSAGES);
+
+            // A copy of the directory comes back that lacks what the node has acknowledged since, and nobody publishes.
+            hit.stop();
+            Trees.copy(files, directory.resolve("copy"));
+            hit.start();
+            fill(cluster, cluster.node("n1"), "S", 3);
+            awaitHolding(cluster, hit, 3 * MESSAGES);
+            hit.kill();
+            Trees.delete(files);
+            Files.move(directory.resolve("copy"), files);
+            hit.start();
+            awaitHolding(cluster, hit, 3 * MESSAGES);
+
+            // The database can't be opened. The stream without another copy is said to be down, and isn't begun anew.
+            hit.stop();
+            Trees.shorten(files.resolve("store"), "*.sst");
+            hit.start();
+            cluster.until(
+                    "the lost stream is named",
+                    () -> cluster.monitor(hit, "/healthz")
+                            .path("error")
+                            .asText()
+                            .contains("ALONE"));
+            assertThat(files).isDirectoryContaining("glob:**/store.damaged-*");
+            try (Connection connection = cluster.connect(cluster.node("n1"))) {
+                connection.request("$JS.API.STREAM.DELETE.ALONE", new byte[0], TestCluster.PATIENCE);
+            }
+            awaitHolding(cluster, hit, 2 * MESSAGES);
+
+            // The node votes again, for the metadata and for the stream.
+            cluster.node("n1").kill();
+            fill(cluster, hit, "S", 3);
+            fill(cluster, hit, "NEW", 3);
+        }
+    }
+
+    private static void fill(TestCluster cluster, TestNode through, String stream, int replicas) throws Exception {
+        try (Connection connection = cluster.connect(through)) {
+            cluster.create(
+                    connection,
+                    StreamConfiguration.builder()
+                            .name(stream)
+                            .replicas(replicas)
+                            .build());
+            for (int i = 0; i < MESSAGES; i++) {
+                TestCluster.jetStream(connection).publish(stream, new byte[10]);
+            }
+        }
+    }
+
+    private static void awaitHolding(TestCluster cluster, TestNode node, int messages) {
+        cluster.awaitHealthy(node);
+        cluster.until(
+                node.name() + " holds " + messages + " messages",
+                () -> cluster.monitor(node, "/jsz").path("messages").asInt() == messages);
+    }
+}

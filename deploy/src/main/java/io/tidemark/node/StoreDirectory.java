@@ -1,0 +1,107 @@
+package io.tidemark.node;
+
+import io.tidemark.meta.state.MetaTables;
+import io.tidemark.raft.RaftTables;
+import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.storage.CorruptException;
+import io.tidemark.storage.DurableFiles;
+import io.tidemark.storage.Table;
+import io.tidemark.storage.rocks.RocksOptions;
+import io.tidemark.storage.rocks.RocksStore;
+import io.tidemark.stream.state.ConsumerTables;
+import io.tidemark.stream.state.StreamTables;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a node keeps its database, its Raft logs and its scratch files, and what becomes of a database that is damaged as a
+ * whole: in a cluster it is set aside, never deleted, and each replica is then repaired as any damaged one is.
+ */
+record StoreDirectory(Path root) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+
+    Path logs() {
+        return root.resolve("raft");
+    }
+
+    private Path database() {
+        return root.resolve("store");
+    }
+
+    /** Throws {@link StartException} where the database is damaged and there are no other nodes to fill a new one. */
+    RocksStore open(boolean isClustered) {
+        try {
+            return openOrMake(isClustered);
+        } catch (CorruptException damage) {
+            if (!isClustered) {
+                throw new StartException(
+                        "The store is damaged, restore " + root + " from a backup: " + damage.getMessage(), damage);
+            }
+            setAside(String.valueOf(damage.getMessage()));
+            return openOrMake(isClustered);
+        }
+    }
+
+    private RocksStore openOrMake(boolean isClustered) {
+        if (isClustered && Files.notExists(database())) {
+            // No log is trusted to rebuild its group: that may have begun with content which no entry tells of.
+            try {
+                RatisHost.condemnAll(logs(), "the node's store was lost");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return RocksStore.open(database(), tables(), rocksOptions());
+    }
+
+    /** Called while the database is closed. */
+    void setAside(String cause) {
+        Path aside = root.resolve("store.damaged-" + System.currentTimeMillis());
+        try {
+            Files.move(database(), aside, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.sync(root);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        LOG.error("The store is damaged, and other nodes fill a new one. The old one is kept in {}: {}", aside, cause);
+    }
+
+    /** An empty directory for backups that are being received: those of the last run are of no use any more. */
+    Path scratch() {
+        try {
+            Path directory = Files.createDirectories(root.resolve("restore"));
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(directory)) {
+                for (Path file : left) {
+                    Files.delete(file);
+                }
+            }
+            return directory;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static List<Table> tables() {
+        List<Table> tables = new ArrayList<>(StreamTables.MESSAGE_TABLES);
+        tables.add(ConsumerTables.CONSUMERS);
+        tables.add(MetaTables.META);
+        tables.add(RaftTables.GROUP_STATE);
+        return tables.stream().distinct().toList();
+    }
+
+    private static RocksOptions rocksOptions() {
+        String home = System.getProperty("tidemark.home", "");
+        Path nativeDirectory = Path.of(home, "lib", "native");
+        return !home.isEmpty() && Files.isDirectory(nativeDirectory)
+                ? RocksOptions.defaults().withNativeLibraryDirectory(nativeDirectory)
+                : RocksOptions.defaults();
+    }
+}
