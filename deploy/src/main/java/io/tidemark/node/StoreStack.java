@@ -44,6 +44,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -312,13 +313,16 @@ final class StoreStack implements AutoCloseable {
             return "the leader of the meta group";
         }
         List<String> leaderless = leaderless();
-        return leaderless.isEmpty() ? "" : "the leaders of " + leaderless.size() + " streams, " + leaderless.get(0);
+        return leaderless.isEmpty()
+                ? ""
+                : "the leaders of " + leaderless.size() + " groups of streams, " + leaderless.get(0);
     }
 
-    /** Names of the streams whose replica here doesn't know a leader yet, without those that can't run. */
+    /** The first stream of each group whose replica here doesn't know a leader yet, without those that can't run. */
     private List<String> leaderless() {
         List<String> names = new ArrayList<>();
-        for (StreamAssignment stream : meta.image().streams().values()) {
+        for (Collection<StreamAssignment> group : meta.image().streams().groups()) {
+            StreamAssignment stream = group.iterator().next();
             boolean isExpected = stream.peers().contains(host.self())
                     && !stream.replicas().isHealing(host.self())
                     && !stream.replicas().hasLostMajority()

@@ -95,11 +95,12 @@ public final class MetaGroup {
      * @param founders the first members where the group is being formed; empty for one that exists
      */
     public CompletableFuture<Void> start(GroupId id, List<Peer> founders) {
-        return host.start(new GroupSpec<>(id, "meta", founders, new MetaStateMachine(), new Listener()))
+        MetaStateMachine machine = new MetaStateMachine();
+        return host.start(new GroupSpec<>(id, "meta", founders, machine, new Listener(machine)))
                 .thenComposeAsync(
                         started -> {
                             group = started;
-                            return feed.reaches(publishLocal(started)).thenApply(revision -> null);
+                            return feed.reaches(publishOpened(machine)).thenApply(revision -> null);
                         },
                         thread);
     }
@@ -319,12 +320,10 @@ public final class MetaGroup {
                 .toList();
     }
 
-    private long publishLocal(Group<MetaCommand, MetaReply> member) {
-        try (View view = member.localView()) {
-            MetaImage local = MetaTables.image(view);
-            feed.publish(local);
-            return local.revision();
-        }
+    private long publishOpened(MetaStateMachine machine) {
+        MetaImage opened = machine.opened();
+        feed.publish(opened);
+        return opened.revision();
     }
 
     private static CompletableFuture<MetaResponse> now(MetaResponse response) {
@@ -337,6 +336,12 @@ public final class MetaGroup {
 
     /** Hands over to the meta thread what the group's threads tell. */
     private final class Listener implements GroupListener<MetaReply, MetaEffect> {
+        private final MetaStateMachine machine;
+
+        Listener(MetaStateMachine machine) {
+            this.machine = machine;
+        }
+
         @Override
         public void applied(Position position, List<Outcome<MetaReply, MetaEffect>> outcomes) {
             for (Outcome<MetaReply, MetaEffect> outcome : outcomes) {
@@ -360,7 +365,7 @@ public final class MetaGroup {
 
         @Override
         public void replaced() {
-            thread.execute(() -> group().ifPresent(MetaGroup.this::publishLocal));
+            publishOpened(machine);
         }
 
         @Override

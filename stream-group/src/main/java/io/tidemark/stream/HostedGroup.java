@@ -19,6 +19,7 @@ import io.tidemark.stream.model.StreamConfig.Storage;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.StreamReader;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -111,7 +112,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     synchronized void attach(Group<StreamEntry, StreamReply> attached) {
         group = attached;
         changed.addAll(streams.keySet());
-        streams.values().forEach(this::leadIfElected);
+        leadIfElected(List.copyOf(streams.values()));
     }
 
     /** A stream joins. */
@@ -127,7 +128,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private synchronized void join(HostedStream added, int number) {
         streams.put(number, added);
         changed.add(number);
-        leadIfElected(added);
+        leadIfElected(List.of(added));
     }
 
     /** A stream was deleted, and the group goes on. */
@@ -172,10 +173,18 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
-    private void leadIfElected(HostedStream stream) {
+    private void leadIfElected(List<HostedStream> led) {
         Group<StreamEntry, StreamReply> attached = group;
         if (isLeading && !isOver && attached != null) {
-            stream.lead(attached);
+            led.forEach(stream -> stream.lead(attached));
+            startInTurn(led.iterator());
+        }
+    }
+
+    /** One after the other, so that a stream which a client waits for doesn't stand behind thousands of quiet ones. */
+    private static void startInTurn(Iterator<HostedStream> rest) {
+        if (rest.hasNext()) {
+            rest.next().withLeader(started -> startInTurn(rest));
         }
     }
 
@@ -299,7 +308,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
 
     private synchronized void elected() {
         isLeading = true;
-        streams.values().forEach(this::leadIfElected);
+        leadIfElected(List.copyOf(streams.values()));
     }
 
     @Override

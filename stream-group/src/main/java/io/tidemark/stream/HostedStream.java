@@ -62,9 +62,12 @@ final class HostedStream {
         runner = new SerialRunner(runtime.pool(), this::advance, runtime.outbox()::together);
     }
 
-    /** This node leads the stream's group: its leader starts, in the place of one of an earlier term. */
+    /**
+     * This node leads the stream's group. Its leader starts, in the place of one of an earlier term, as soon as anything else
+     * is asked of the stream.
+     */
     void lead(Group<StreamEntry, StreamReply> group) {
-        runner.execute(() -> {
+        runner.defer(() -> {
             stop(StreamLeader::stepDown);
             led = group;
             start(group);

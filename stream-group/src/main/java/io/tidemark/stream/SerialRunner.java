@@ -42,6 +42,13 @@ final class SerialRunner implements Executor {
         pool.execute(this::run);
     }
 
+    /** Adds a task that waits until another one is added, or a run under way reaches it. */
+    void defer(Runnable task) {
+        synchronized (lock) {
+            tasks.addLast(task);
+        }
+    }
+
     private void run() {
         for (int i = 0; i < MAX_PER_RUN; i++) {
             Runnable task;

@@ -30,7 +30,6 @@ import io.tidemark.stream.model.StoreLimits;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
-import io.tidemark.stream.state.ConsumerReader;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
@@ -294,8 +293,12 @@ public final class StreamGroups implements LocalStreams {
         }
         if (request instanceof DescribeStream describe) {
             return applied(hosted, group, describe.stream(), describe.atLeastRevision())
-                    .thenCompose(leader -> group.read())
-                    .thenApplyAsync(reading(describe.stream(), view -> describe(view, group, describe)), runtime.pool())
+                    .thenCompose(leader -> group.read()
+                            .thenApplyAsync(
+                                    reading(
+                                            describe.stream(),
+                                            view -> describe(view, group, describe, leader.consumerCount(view))),
+                                    runtime.pool()))
                     .thenCompose(
                             status -> withOrigins(hosted, describe.stream(), (StreamResponse.StreamStatus) status));
         }
@@ -424,7 +427,8 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    private static StreamResponse describe(View view, Group<StreamEntry, StreamReply> group, DescribeStream request) {
+    private static StreamResponse describe(
+            View view, Group<StreamEntry, StreamReply> group, DescribeStream request, int consumers) {
         StreamReader reader = new StreamReader(view, request.stream());
         StreamConfig config = reader.config();
         if (config == null) {
@@ -442,7 +446,7 @@ public final class StreamGroups implements LocalStreams {
                 config,
                 reader.createdAtNanos(),
                 reader.state(),
-                new ConsumerReader(view, request.stream()).count(),
+                consumers,
                 request.deletedDetails() ? reader.deleted() : List.of(),
                 page,
                 subjects.size(),

@@ -40,6 +40,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     /** A cache of the rows. */
     private MetaImage image = MetaImage.EMPTY;
 
+    private volatile MetaImage opened = MetaImage.EMPTY;
     private final TakenSubjects taken = new TakenSubjects();
 
     @Override
@@ -50,7 +51,13 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     @Override
     public void open(GroupStore store) {
         image = MetaTables.image(store);
+        opened = image;
         taken.follow(image.streams());
+    }
+
+    /** Any thread: what the rows held when they were opened last. Later images come as effects. */
+    public MetaImage opened() {
+        return opened;
     }
 
     /** Each node makes what the newest image shows. */

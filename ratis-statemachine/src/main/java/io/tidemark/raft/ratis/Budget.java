@@ -22,6 +22,11 @@ final class Budget {
         return true;
     }
 
+    /** Whether only the last fifth is left, which is kept for those who take little. */
+    boolean isNearlySpent() {
+        return taken.get() > maxBytes - maxBytes / 5;
+    }
+
     void giveBack(long bytes) {
         taken.addAndGet(-bytes);
         if (enclosing != null) {

@@ -7,11 +7,8 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.raft.ratis.ProposedEntry.Proposal;
 import io.tidemark.storage.Bytes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +45,7 @@ final class ProposalQueue<C extends Command, R> {
     private final Pace pace;
     private final Executor executor;
     private final Runnable pumpAside = this::pumpAside;
-    private final Queue<Proposal<C, R>> proposals = new ConcurrentLinkedQueue<>();
+    private final WaitingProposals<C, R> proposals = new WaitingProposals<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
 
@@ -68,7 +65,8 @@ final class ProposalQueue<C extends Command, R> {
         if (bytes.size() > COMMAND_BYTES_MAX) {
             throw new IllegalArgumentException("a command of " + bytes.size() + " bytes");
         }
-        if (!budget.take(bytes.size())) {
+        boolean floods = budget.isNearlySpent() && proposals.bytesOf(command.owner()) > ENTRY_BYTES_AIM;
+        if (floods || !budget.take(bytes.size())) {
             return CompletableFuture.failedFuture(
                     new UnavailableException(Reason.OVERLOADED, "too many bytes in flight"));
         }
@@ -104,27 +102,13 @@ final class ProposalQueue<C extends Command, R> {
             if (turn == null) {
                 return;
             }
-            ProposedEntry<C, R> next = log.entry(nextProposals(), (entry, failure) -> {
+            ProposedEntry<C, R> next = log.entry(proposals.take(ENTRY_BYTES_AIM), (entry, failure) -> {
                 pace.end(turn);
                 done(entry, failure);
             });
             inFlight.incrementAndGet();
             log.append(next);
         }
-    }
-
-    private List<Proposal<C, R>> nextProposals() {
-        List<Proposal<C, R>> next = new ArrayList<>();
-        int size = 0;
-        for (Proposal<C, R> head; (head = proposals.peek()) != null; ) {
-            size += EntryCodec.sizeOf(head.bytes().size());
-            if (!next.isEmpty() && size > ENTRY_BYTES_AIM) {
-                break;
-            }
-            next.add(head);
-            proposals.poll();
-        }
-        return next;
     }
 
     private void done(ProposedEntry<C, R> entry, @Nullable Throwable failure) {
@@ -166,7 +150,7 @@ final class ProposalQueue<C extends Command, R> {
 
     private void refuse(Leadership leadership) {
         UnavailableException refusal = refusal(leadership);
-        for (Proposal<C, R> proposal; (proposal = proposals.poll()) != null; ) {
+        for (Proposal<C, R> proposal : proposals.take(Long.MAX_VALUE)) {
             budget.giveBack(proposal.bytes().size());
             proposal.reply().completeExceptionally(refusal);
         }

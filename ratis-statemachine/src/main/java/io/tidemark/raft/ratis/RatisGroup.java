@@ -51,7 +51,7 @@ final class RatisGroup<C extends Command, R, E>
         implements Group<C, R>, ProposalQueue.Log<C, R>, TermRounds.Electorate, GroupStateMachine.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroup.class);
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final long BYTES_IN_FLIGHT_MAX = 8 << 20;
+    private static final long BYTES_IN_FLIGHT_MAX = 10 << 20;
     private static final long CURRENT_LAG_MAX = 16;
 
     /** Before a round that has proven nothing is repeated, or asks those that it had spared. */

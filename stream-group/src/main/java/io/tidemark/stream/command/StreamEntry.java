@@ -13,4 +13,9 @@ public record StreamEntry(int stream, StreamCommand command) implements Command 
     public Bytes encode() {
         return StreamCodec.encode(this);
     }
+
+    @Override
+    public int owner() {
+        return stream;
+    }
 }

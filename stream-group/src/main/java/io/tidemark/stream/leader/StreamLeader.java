@@ -557,6 +557,11 @@ public final class StreamLeader {
         return feeds.status();
     }
 
+    /** Any thread: how many consumers the view holds. They are counted there only while the log is behind what is wanted. */
+    public int consumerCount(View view) {
+        return wanted.consumerCount(new ConsumerReader(view, stream));
+    }
+
     /** True once this has stopped: what waits must ask the next leader. */
     public boolean isStopped() {
         return isStopped;

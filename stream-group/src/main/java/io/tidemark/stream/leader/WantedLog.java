@@ -31,10 +31,14 @@ final class WantedLog {
     /** The consumers that the log holds as wanted; null before it was compared with what is wanted. */
     private @Nullable WantedConsumers reachedConsumers;
 
+    private volatile Count count = new Count(0, 0);
     private int underWay;
     private boolean hasFailed;
     private boolean isStopped;
     private long nextAtNanos = Long.MAX_VALUE;
+
+    /** So many consumers the log holds as long as its consumers have that revision. */
+    private record Count(long revision, int consumers) {}
 
     private record RevisionWait(long revision, Runnable then) {}
 
@@ -76,6 +80,12 @@ final class WantedLog {
 
     long nextDeadlineNanos() {
         return nextAtNanos;
+    }
+
+    /** Any thread. */
+    int consumerCount(ConsumerReader reader) {
+        Count known = count;
+        return known.revision() == reader.revision() ? known.consumers() : reader.count();
     }
 
     private void reconcile() {
@@ -123,6 +133,9 @@ final class WantedLog {
     private void reached(WantedStream target, RunView view) {
         reachedRevision = Math.max(reachedRevision, target.metaRevision());
         reachedConsumers = target.consumers();
+        count = new Count(
+                new ConsumerReader(view.view(), stream).revision(),
+                target.consumers().size());
         steps.reached(target, view);
         Predicate<RevisionWait> isReached = wait -> wait.revision() <= reachedRevision;
         List<RevisionWait> reached = waits.stream().filter(isReached).toList();

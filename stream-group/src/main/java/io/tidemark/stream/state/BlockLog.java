@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockLog {
     private static final int KEPT_BLOCKS = 8;
-    /** Of their arrays. Each replica of each stream keeps as much. */
+    /** Of their arrays.  */
     private static final long MAX_KEPT_BYTES = 512 << 10;
 
     private static final int KEPT_INFOS = 512;
+    private static final long INFO_BYTES = 250;
 
     private final int stream;
     private final Totals totals;
@@ -204,6 +205,14 @@ final class BlockLog {
         Bytes prefix = StreamTables.prefix(stream);
         batch.deleteRange(BLOCKS, prefix, prefix.prefixEnd());
         batch.deleteRange(BLOCK_INFO, prefix, prefix.prefixEnd());
+        dropCache();
+    }
+
+    long cachedBytes() {
+        return keptBytes(kept.values()) + (infos == null ? 0 : INFO_BYTES * infos.size());
+    }
+
+    void dropCache() {
         kept.clear();
         if (infos != null) {
             infos.clear();

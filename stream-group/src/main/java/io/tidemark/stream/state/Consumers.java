@@ -146,7 +146,7 @@ final class Consumers {
             state.hide();
             lastNeeder = null;
             Bytes prefix = state.prefix();
-            batch.deleteRange(ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
+            StreamTables.deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
             givenUp.forget(batch, state.id());
             effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
         }

@@ -55,10 +55,11 @@ final class ReplicatedStream {
         proposers = new Proposers(stream);
     }
 
-    static ReplicatedStream open(int stream, int maxRemoved, Reads reads) {
+    /** Null where the tables hold no such stream. */
+    static @Nullable ReplicatedStream open(int stream, int maxRemoved, Reads reads) {
         Configure configured = configured(reads, stream);
         if (configured == null) {
-            throw new IllegalStateException("stream " + stream + " has state and no config");
+            return null;
         }
         ReplicatedStream opened = new ReplicatedStream(stream, maxRemoved, configured, Totals.read(reads, stream));
         opened.proposers.open(reads);
@@ -93,6 +94,17 @@ final class ReplicatedStream {
         Stop made = Stop.at(position, Math.max(metaRevision, content.totals.metaRevision), cause);
         made.write(batch, stream);
         stop = made;
+    }
+
+    /** About how much memory {@link #dropCaches} gives back. */
+    long cachedBytes() {
+        return content.blocks.cachedBytes() + content.subjects.cachedBytes();
+    }
+
+    /** Forgets the blocks and subjects that were used last. Called between two commands. */
+    void dropCaches() {
+        content.blocks.dropCache();
+        content.subjects.dropCache();
     }
 
     StreamReply apply(Position position, StreamCommand command, WriteBatch batch, List<StreamEffect> effects) {

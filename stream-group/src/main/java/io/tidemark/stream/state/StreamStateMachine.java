@@ -4,9 +4,6 @@ import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.BytesReader;
-import io.tidemark.storage.BytesWriter;
-import io.tidemark.storage.Cursor;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.WriteBatch;
@@ -23,21 +20,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The streams of one group: finds the stream that a command names and lets it apply the command. */
 public final class StreamStateMachine implements ReplicatedStateMachine<StreamEntry, StreamReply, StreamEffect> {
     private static final int MAX_REMOVED = 10_000;
 
-    private final SortedMap<Integer, ReplicatedStream> streams = new TreeMap<>();
-    /** Streams that have left the group, and are kept until they aren't needed any more. */
-    private final Set<Integer> left = new TreeSet<>();
+    /** Of the heap, for the caches of one group: an eighth of it for the sixteen groups that a node usually has. */
+    private static final int HEAP_SHARE = 128;
 
-    private final int maxRemoved;
+    private final OpenStreams streams;
     private @Nullable GroupStore store;
 
     public StreamStateMachine() {
@@ -46,7 +39,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
 
     /** @param maxRemoved how many messages one command removes; the same on all replicas */
     public StreamStateMachine(int maxRemoved) {
-        this.maxRemoved = maxRemoved;
+        streams = new OpenStreams(maxRemoved, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
 
     @Override
@@ -58,23 +51,6 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
     public void open(GroupStore content) {
         store = content;
         streams.clear();
-        left.clear();
-        int from = GroupRows.STREAM + 1;
-        while (true) {
-            Bytes low = new BytesWriter(4).i32(from).toBytes();
-            try (Cursor cursor = content.scan(StreamTables.STATE, low, null)) {
-                if (!cursor.next()) {
-                    return;
-                }
-                int stream = new BytesReader(cursor.key()).i32();
-                if (Departure.isDone(content, stream)) {
-                    left.add(stream);
-                } else {
-                    streams.put(stream, ReplicatedStream.open(stream, maxRemoved, content));
-                }
-                from = stream + 1;
-            }
-        }
     }
 
     @Override
@@ -90,14 +66,14 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             Position position, List<StreamEntry> entries, RuntimeException cause, WriteBatch batch) {
         Map<Integer, RuntimeException> causes = causes(position, entries, cause);
         for (StreamEntry entry : entries) {
-            ReplicatedStream stream = streams.get(entry.stream());
+            ReplicatedStream stream = streams.find(entry.stream(), batch);
             RuntimeException own = causes.get(entry.stream());
             if (stream != null && own != null) {
                 stream.stop(position, highestRevision(entries), own, batch);
             }
         }
         return entries.stream()
-                .map(entry -> causes.containsKey(entry.stream()) && !streams.containsKey(entry.stream())
+                .map(entry -> causes.containsKey(entry.stream()) && streams.find(entry.stream(), batch) == null
                         ? notCreated(causes.get(entry.stream()))
                         : apply(position, entry, batch))
                 .toList();
@@ -143,18 +119,21 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
 
     private StreamReply apply(
             Position position, int number, StreamCommand command, WriteBatch batch, List<StreamEffect> effects) {
-        @Nullable ReplicatedStream stream = streams.get(number);
+
         if (command instanceof Drop drop) {
             return drop(number, drop, batch);
         }
-        if (left.contains(number)) {
+        ReplicatedStream stream = streams.find(number, batch);
+        if (stream == null && Departure.isDone(batch, number)) {
             return command instanceof Leave ? new StreamReply.Done() : new StreamReply.Left();
         }
         if (stream != null && command instanceof Leave) {
             return leave(position, number, batch, effects);
         }
         if (stream != null) {
-            return stream.apply(position, command, batch, effects);
+            StreamReply reply = stream.apply(position, command, batch, effects);
+            streams.used(number, stream);
+            return reply;
         }
         if (command instanceof Configure configure) {
             return create(number, configure, batch, effects);
@@ -168,22 +147,21 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             return new StreamReply.Refused(JetStreamApiError.STREAM_INVALID_CONFIG.with("revision "
                     + command.metaRevision() + " is older than " + droppedAt + ", at which a stream was dropped"));
         }
-        streams.put(number, ReplicatedStream.create(number, maxRemoved, command, batch, effects));
+        streams.create(number, command, batch, effects);
         return new StreamReply.Done();
     }
 
     private StreamReply leave(Position position, int number, WriteBatch batch, List<StreamEffect> effects) {
         Departure.note(batch, number, position.timeNanos());
         streams.remove(number);
-        left.add(number);
+
         effects.add(new StreamEffect.Left(number));
         return new StreamReply.Done();
     }
 
     private StreamReply drop(int number, Drop command, WriteBatch batch) {
-        if (streams.remove(number) != null || left.remove(number)) {
-            StreamTables.deleteAll(number, batch);
-        }
+        streams.remove(number);
+        StreamTables.deleteAll(number, batch);
         GroupRows.dropped(batch, command.metaRevision());
         return new StreamReply.Done();
     }

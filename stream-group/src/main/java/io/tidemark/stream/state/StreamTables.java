@@ -76,6 +76,7 @@ public final class StreamTables {
     static final int LEFT_ROW = 8;
 
     private static final int MAX_SINGLE = 1000;
+    private static final int MAX_SINGLE_LARGE = 32;
 
     private StreamTables() {}
 
@@ -85,12 +86,14 @@ public final class StreamTables {
      */
     static void deleteRows(WriteBatch batch, Table table, Bytes from, @Nullable Bytes to) {
         List<Bytes> keys = new ArrayList<>();
+        // A walk reads the values, too.
+        int most = table.values() == Table.Values.LARGE ? MAX_SINGLE_LARGE : MAX_SINGLE;
         try (Cursor rows = batch.scan(table, from, to)) {
-            while (keys.size() <= MAX_SINGLE && rows.next()) {
+            while (keys.size() <= most && rows.next()) {
                 keys.add(rows.key());
             }
         }
-        if (keys.size() > MAX_SINGLE) {
+        if (keys.size() > most) {
             batch.deleteRange(table, from, to);
         } else {
             keys.forEach(key -> batch.delete(table, key));
@@ -100,8 +103,8 @@ public final class StreamTables {
     /** Deletes all that the group holds of the stream. */
     static void deleteAll(int stream, WriteBatch batch) {
         Bytes prefix = prefix(stream);
-        MESSAGE_TABLES.forEach(table -> batch.deleteRange(table, prefix, prefix.prefixEnd()));
-        batch.deleteRange(ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
+        MESSAGE_TABLES.forEach(table -> deleteRows(batch, table, prefix, prefix.prefixEnd()));
+        deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
     }
 
     static Bytes prefix(int stream) {

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class SubjectIndex {
     private static final int KEPT_SUMMARIES = 100_000;
 
+    /** Of a summary in memory, with a subject of a usual length. */
+    private static final long SUMMARY_BYTES = 250;
+
     private final int stream;
     private final Map<Bytes, SubjectSummary> kept = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -181,6 +184,14 @@ final class SubjectIndex {
         Bytes prefix = StreamTables.prefix(stream);
         batch.deleteRange(SUBJECTS, prefix, prefix.prefixEnd());
         batch.deleteRange(SUBJECT_BLOCKS, prefix, prefix.prefixEnd());
+        dropCache();
+    }
+
+    long cachedBytes() {
+        return SUMMARY_BYTES * kept.size();
+    }
+
+    void dropCache() {
         kept.clear();
     }
 

@@ -22,6 +22,7 @@ import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.model.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,25 @@ final class SharedGroupTest {
         assertThat(rows(own, ONE)).isEqualTo(before).isNotEmpty();
         assertThat(rows(own, OTHER)).isEmpty();
         assertThat(new StreamReader(own, ONE).state().messages()).isEqualTo(1);
+    }
+
+    @Test
+    void theCachesOfAllStreamsHaveOneBound() {
+        OpenStreams open = new OpenStreams(100, 1);
+        List<ReplicatedStream> used = new ArrayList<>();
+        for (int number : List.of(ONE, OTHER)) {
+            ReplicatedStream stream = Objects.requireNonNull(open.find(number, store));
+            stream.apply(
+                    new Position(++index, 1, 1, StreamHarness.START_NANOS + index),
+                    publish(number, "a.2").command(),
+                    store.batch(),
+                    new ArrayList<>());
+            open.used(number, stream);
+            used.add(stream);
+        }
+
+        assertThat(used.get(0).cachedBytes()).isZero();
+        assertThat(used.get(1).cachedBytes()).isPositive();
     }
 
     private List<StreamReply> apply(StreamEntry... entries) {
