@@ -66,6 +66,7 @@ final class Database {
 
     private final Map<Table, ColumnFamilyHandle> families = new HashMap<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
+    private final Deletions deletions = new Deletions();
     private final RocksDB rocks;
     private final ReadOptions latest;
     private final WriteOptions withoutLog;
@@ -158,6 +159,10 @@ final class Database {
 
     ReadOptions latest() {
         return latest;
+    }
+
+    Deletions deletions() {
+        return deletions;
     }
 
     /** Has it run, if the database is closed before {@link #release}. */

@@ -22,6 +22,13 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
 
     @Override
     public void deleteRange(Table table, Bytes from, @Nullable Bytes to) {
+        if (table.values() == Table.Values.LARGE) {
+            database.deletions().span(table, range, RangeKeys.key(range, from), RangeKeys.end(range, to));
+        }
+        deleteSpan(table, from, to);
+    }
+
+    private void deleteSpan(Table table, Bytes from, @Nullable Bytes to) {
         try {
             batch.deleteRange(database.family(table), RangeKeys.key(range, from), RangeKeys.end(range, to));
         } catch (RocksDBException e) {
@@ -40,8 +47,12 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
 
     @Override
     public void delete(Table table, Bytes key) {
+        byte[] whole = RangeKeys.key(range, key);
+        if (table.values() == Table.Values.LARGE) {
+            database.deletions().key(table, range, whole);
+        }
         try {
-            batch.delete(database.family(table), RangeKeys.key(range, key));
+            batch.delete(database.family(table), whole);
         } catch (RocksDBException e) {
             throw Database.failure("delete from " + table.name(), e);
         }
@@ -50,7 +61,7 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
     /** Deletes all of the range, in all tables. */
     void deleteAll() {
         for (Table table : database.tables()) {
-            deleteRange(table, Bytes.EMPTY, null);
+            deleteSpan(table, Bytes.EMPTY, null);
         }
     }
 

@@ -1,10 +1,13 @@
 package io.tidemark.storage.rocks;
 
+import io.tidemark.storage.Bytes;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
+import io.tidemark.storage.rocks.Deletions.Span;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the disk space of ranges back that were deleted. RocksDB deletes a file of large values once it has counted all of
+ * Gives the disk space of deleted ranges back, and that of {@link Deletions} inside others.
+ * RocksDB deletes a file of large values once it has counted all of
  * them as garbage, and it counts while it compacts: so exactly the deleted range is compacted, which reads none of the
  * values. Everything runs on one thread of its own, outside of the database's locks, so that nobody waits for it.
  */
@@ -29,6 +33,7 @@ final class Reclaimer implements AutoCloseable {
     private static final long PAUSE_MILLIS = 500;
 
     private static final long RETRY_MILLIS = 10_000;
+    private static final long LOOK_MILLIS = 15_000;
 
     private final Database database;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -41,10 +46,11 @@ final class Reclaimer implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Deleted and not given back yet; guarded by itself. */
-    private final TreeSet<Integer> waiting = new TreeSet<>();
+    private final Set<Span> waiting = new LinkedHashSet<>();
 
     Reclaimer(Database database) {
         this.database = database;
+        later(this::look, LOOK_MILLIS);
     }
 
     private static CompactRangeOptions options(BottommostLevelCompaction bottommost) {
@@ -53,10 +59,27 @@ final class Reclaimer implements AutoCloseable {
 
     /** What is in the range was deleted, and nobody reads it any more. */
     void reclaim(int range) {
+        Bytes begin = Bytes.wrap(RangeKeys.begin(range));
+        Bytes end = Bytes.wrap(RangeKeys.end(range, null));
+        reclaim(database.tables().stream()
+                .filter(table -> !table.equals(Database.RANGES))
+                .map(table -> new Span(table, begin, end))
+                .toList());
+    }
+
+    private void look() {
+        List<Span> due = database.deletions().takeDue();
+        if (!due.isEmpty()) {
+            reclaim(due);
+        }
+        later(this::look, LOOK_MILLIS);
+    }
+
+    private void reclaim(List<Span> spans) {
         boolean first;
         synchronized (waiting) {
             first = waiting.isEmpty();
-            waiting.add(range);
+            waiting.addAll(spans);
         }
         if (first) {
             later(this::reclaimWaiting, PAUSE_MILLIS);
@@ -82,17 +105,15 @@ final class Reclaimer implements AutoCloseable {
     }
 
     private void reclaimWaiting() {
-        List<Integer> ranges;
+        List<Span> ranges;
         synchronized (waiting) {
             ranges = new ArrayList<>(waiting);
             waiting.clear();
         }
         try {
             database.flush(); // A deletion that is still in memory deletes nothing on disk.
-            for (int range : ranges) {
-                for (Table table : database.tables()) {
-                    compact(table, range);
-                }
+            for (Span span : ranges) {
+                compact(span);
             }
         } catch (RocksDBException | StorageException e) {
             if (!closed.get()) {
@@ -108,11 +129,14 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private void compact(Table table, int range) throws RocksDBException {
-        byte[] begin = RangeKeys.begin(range);
-        byte[] end = RangeKeys.end(range, null);
-        if (!closed.get() && !table.equals(Database.RANGES) && database.hasFiles(table, begin, end)) {
-            database.rocks().compactRange(database.family(table), begin, end, deleted);
+    private void compact(Span span) throws RocksDBException {
+        byte[] begin = span.begin().toArray();
+        byte[] end = span.end().toArray();
+        // Few keys of large values may stand for much, and take no measurable room themselves.
+        boolean mayHoldMuch =
+                span.table().values() == Table.Values.LARGE || database.hasFiles(span.table(), begin, end);
+        if (!closed.get() && mayHoldMuch) {
+            database.rocks().compactRange(database.family(span.table()), begin, end, deleted);
         }
     }
 
