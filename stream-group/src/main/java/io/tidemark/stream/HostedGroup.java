@@ -300,7 +300,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     @Override
     public void leading(long term) {
         if (!isOver) {
-            LOG.info("leading group={} term={}", name, term);
+
             elected();
             streams.keySet().forEach(stream -> watcher.leads(stream, null));
         }

@@ -9,16 +9,24 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** Which message ids a stream has taken lately, judged by the log's time. What was removed stays known. */
 final class DedupWindow {
+    /** Opening a cursor costs as much as a publish: rows are read ahead, about so many bytes of them. */
+    private static final int READ_AHEAD_BYTES = 4096;
+
+    private static final int ROW_BYTES = 100;
+
     private final int stream;
+
+    /** The oldest rows, in their order. */
+    private final Queue<Row> ahead = new ArrayDeque<>(0);
     /**
-     * The key of the oldest row, or one below it: what is deleted before it needn't be walked over. Null where there is no
-     * row.
+     * The key of the next row behind those, or one below it: what is deleted before it needn't be walked over. Null
+     * where there is none.
      */
     private @Nullable Bytes oldest;
 
@@ -65,26 +73,32 @@ final class DedupWindow {
     /** Forgets some of what has left the window: {@code rows} commands' worth. */
     void expire(WriteBatch batch, long nowNanos, long windowNanos, int rows) {
         long cutoff = nowNanos - windowNanos;
-        Bytes from = oldest;
-        if (from == null || storedAtNanos(from) > cutoff) {
-            return;
-        }
-        List<Row> expired = new ArrayList<>();
-        oldest = null;
-        try (Cursor cursor =
-                batch.scan(DEDUP_ORDER, from, StreamTables.prefix(stream).prefixEnd())) {
-            while (oldest == null && cursor.next()) {
-                long atNanos = storedAtNanos(cursor.key());
-                if (atNanos > cutoff || expired.size() == rows) {
-                    oldest = cursor.key();
-                } else {
-                    expired.add(new Row(cursor.key(), cursor.value(), atNanos));
-                }
+        for (int i = 0; i < rows; i++) {
+            if (ahead.isEmpty() && oldest != null && storedAtNanos(oldest) <= cutoff) {
+                readAhead(batch, oldest);
             }
-        }
-        for (Row row : expired) {
+            if (ahead.isEmpty() || ahead.element().atNanos > cutoff) {
+                return;
+            }
+            Row row = ahead.remove();
             forget(batch, row.ids, row.atNanos);
             batch.delete(DEDUP_ORDER, row.key);
+        }
+    }
+
+    private void readAhead(Reads reads, Bytes from) {
+        oldest = null;
+        int bytes = 0;
+        try (Cursor cursor =
+                reads.scan(DEDUP_ORDER, from, StreamTables.prefix(stream).prefixEnd())) {
+            while (oldest == null && cursor.next()) {
+                if (bytes >= READ_AHEAD_BYTES) {
+                    oldest = cursor.key();
+                } else {
+                    ahead.add(new Row(cursor.key(), cursor.value(), storedAtNanos(cursor.key())));
+                    bytes += ROW_BYTES + cursor.value().size();
+                }
+            }
         }
     }
 

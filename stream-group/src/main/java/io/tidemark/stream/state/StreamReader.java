@@ -29,6 +29,14 @@ public final class StreamReader {
     /** A filter that so many subjects pass, or more, is served by reading all blocks. */
     private static final int MAX_MERGED_SUBJECTS = 64;
 
+    /** Where a stream has more subjects than this, looking at so many messages costs less than a walk over its subjects. */
+    private static final int NEAR = 256;
+
+    private static final int NEAREST = 16;
+
+    /** Of an average message: larger ones cost more to read than their subjects do. */
+    private static final int MAX_NEAR_BYTES = 4096;
+
     private final Reads reads;
     private final int stream;
     private final ReadBlocks read;
@@ -126,7 +134,7 @@ public final class StreamReader {
 
     /** The last matching message; null where there is none. */
     public @Nullable StoredMessage last(SubjectFilter filter) {
-        if (isEverything(filter)) {
+        if (isEverything(filter) || hasWildcard(filter)) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
             return sequence == 0 ? null : find(sequence);
         }
@@ -176,7 +184,7 @@ public final class StreamReader {
         if (filter.isAll()) {
             return true;
         }
-        if (filter.subjects().stream().noneMatch(subject -> Subject.hasWildcard(subject.text()))) {
+        if (!hasWildcard(filter)) {
             return false;
         }
         StreamConfig config = config();
@@ -214,6 +222,13 @@ public final class StreamReader {
             return totals.hasGaps() && from != totals.firstSequence ? blocks().nextLive(reads, from) : from;
         }
         Totals totals = totals();
+        if (walksManySubjects(filter, totals)) {
+            long from = Math.min(Math.max(fromSequence, totals.firstSequence), totals.lastSequence + 1);
+            List<Long> near = matching(filter, from, from + NEAREST);
+            if (!near.isEmpty()) {
+                return near.get(0);
+            }
+        }
         long next = 0;
         try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
             while (matches.next()) {
@@ -253,7 +268,10 @@ public final class StreamReader {
             return totals.hasGaps() ? blocks().previousLive(reads, upTo) : upTo;
         }
         Totals totals = totals();
-        long last = 0;
+        long last = lastNear(filter, totals, Math.min(upToSequence, totals.lastSequence));
+        if (last > 0) {
+            return last;
+        }
         try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
             while (matches.next()) {
                 last = Math.max(last, lastOf(totals, matches, upToSequence));
@@ -268,6 +286,9 @@ public final class StreamReader {
             return countAll(fromSequence);
         }
         Totals totals = totals();
+        if (walksManySubjects(filter, totals) && totals.lastSequence - fromSequence < NEAR) {
+            return matching(filter, fromSequence, totals.lastSequence).size();
+        }
         long count = 0;
         try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
             while (matches.next()) {
@@ -308,6 +329,42 @@ public final class StreamReader {
             }
         }
         return nearFirst ? totals.messages - count : count;
+    }
+
+    private static boolean hasWildcard(SubjectFilter filter) {
+        return filter.subjects().stream().anyMatch(subject -> Subject.hasWildcard(subject.text()));
+    }
+
+    private static boolean walksManySubjects(SubjectFilter filter, Totals totals) {
+        return totals.subjects > NEAR && hasWildcard(filter) && totals.bytes / totals.messages < MAX_NEAR_BYTES;
+    }
+
+    /** The last matching sequence where it is close before {@code upTo} and the subjects are many; else 0. */
+    private long lastNear(SubjectFilter filter, Totals totals, long upTo) {
+        if (!walksManySubjects(filter, totals)) {
+            return 0;
+        }
+        for (int distance = NEAREST; distance <= NEAR; distance *= 4) {
+            List<Long> near = matching(filter, upTo - distance, upTo);
+            if (!near.isEmpty()) {
+                return near.get(near.size() - 1);
+            }
+        }
+        return 0;
+    }
+
+    /** The matching sequences between two that are close together (inclusive), found by reading their messages. */
+    private List<Long> matching(SubjectFilter filter, long from, long to) {
+        List<Long> found = new ArrayList<>();
+        try (MessageCursor messages =
+                new BlockCursor(reads, blocks(), SubjectFilter.ALL, Math.max(from, blocks().totals().firstSequence))) {
+            while (messages.next() && messages.message().sequence() <= to) {
+                if (filter.matches(messages.message().subject())) {
+                    found.add(messages.message().sequence());
+                }
+            }
+        }
+        return found;
     }
 
     /** The last sequence of each matching subject at or before {@code upToSequence}, ascending; at most {@code limit} + 1. */

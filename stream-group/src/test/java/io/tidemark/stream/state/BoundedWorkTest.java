@@ -70,10 +70,12 @@ final class BoundedWorkTest {
         for (int i = 0; i < ROUNDS; i++) {
             stream.timeNanos += StreamHarness.SECOND / 10;
             publish("b", "NATS/1.0\r\nNats-Msg-Id: " + i + "\r\n\r\n");
+            long rows = stream.rows.take();
+            // The most costly publish of each stretch: one in some dozens reads ahead for the others.
             if (i >= 200 && i < 300) {
-                early += stream.rows.take();
+                early = Math.max(early, rows);
             } else if (i >= ROUNDS - 100) {
-                late += stream.rows.take();
+                late = Math.max(late, rows);
             }
         }
         assertThat(late).isLessThanOrEqualTo(early);

@@ -33,6 +33,28 @@ final class CoveringFilterTest {
     }
 
     @Test
+    void whatIsNearIsFoundWithoutAWalkOverSubjectsAndWhatIsFarIsFoundToo() {
+        configure("a.>");
+        publish("a.rare.0");
+        for (int i = 2; i <= 2000; i++) {
+            publish("a." + i % 4 + "." + i);
+        }
+        StreamReader reader =
+                new StreamReader(stream.rows.counting(stream.store).batch(), StreamHarness.STREAM);
+        SubjectFilter quarter = SubjectFilter.of("a.1.*");
+        stream.rows.take();
+
+        assertThat(reader.lastSequence(quarter, Long.MAX_VALUE - 1)).isEqualTo(1997);
+        assertThat(reader.nextSequence(quarter, 1002)).isEqualTo(1005);
+        assertThat(reader.count(quarter, 1989)).isEqualTo(3);
+        assertThat(stream.rows.take()).isLessThan(200);
+
+        assertThat(reader.lastSequence(SubjectFilter.of("a.rare.*"), 2000)).isEqualTo(1);
+        assertThat(reader.nextSequence(quarter, 1998)).isZero();
+        assertThat(reader.count(quarter, 2001)).isZero();
+    }
+
+    @Test
     void leavesOutWhatWasStoredUnderFormerSubjects() {
         configure("a.*,b");
         publish("b");
