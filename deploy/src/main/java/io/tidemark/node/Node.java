@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** A node that is there answers within milliseconds; one that is cut off is found missing without its word. */
-    private static final Duration NEIGHBOURS_PATIENCE = Duration.ofSeconds(1);
+    /** A busy machine takes a second or two for its first links; a node that is cut off never answers. */
+    private static final Duration NEIGHBOURS_PATIENCE = Duration.ofSeconds(3);
 
     /** Longer than an election takes on a busy machine. */
     private static final Duration STREAMS_PATIENCE = Duration.ofSeconds(10);
