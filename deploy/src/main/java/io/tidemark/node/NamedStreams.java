@@ -19,19 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Reaches streams by their names: those that others copy, and those that get dead letters. Any thread. */
-final class NamedStreams implements OriginStreams, StreamPost {
+public final class NamedStreams implements OriginStreams, StreamPost {
     private final Supplier<MetaImage> images;
     private final SubjectRouter router;
     private final OriginNames names;
     private final Leaders leaders;
 
     /** Asks the leader of the request's stream. */
-    interface Leaders {
+    public interface Leaders {
         CompletableFuture<StreamResponse> ask(StreamRequest request);
     }
 
     /** @param domain of this server's store; empty for none */
-    NamedStreams(Supplier<MetaImage> images, SubjectRouter router, String domain, Leaders leaders) {
+    public NamedStreams(Supplier<MetaImage> images, SubjectRouter router, String domain, Leaders leaders) {
         this.images = images;
         this.router = router;
         this.leaders = leaders;

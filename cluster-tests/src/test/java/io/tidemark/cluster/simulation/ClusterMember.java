@@ -19,8 +19,12 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.Outbox;
 import io.tidemark.stream.StreamGroups;
+import io.tidemark.stream.command.StreamRequest;
+import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.StoreLimits;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -44,6 +48,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
     private final SimulatedCluster cluster;
     private final List<ClusterMember> members;
     private final Outbox outbox;
+    private final Map<Integer, ClientLink> toLeaders = new HashMap<>();
     private @Nullable Running running;
 
     /** What is gone after a crash. */
@@ -79,7 +84,8 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         SplittableRandom random = new SplittableRandom(node.timeline.between(0, Long.MAX_VALUE));
         MetaGroup meta = new MetaGroup(node.host(), this, thread, random, MetaGroup.Mode.CLUSTERED, POLICY);
         InactiveRemoval inactive = new InactiveRemoval(meta, (account, stream, consumer) -> {});
-        StreamGroups groups = new StreamGroups(StreamReplica.runtime(node, outbox, inactive));
+        StreamGroups groups =
+                new StreamGroups(StreamReplica.runtime(node, outbox, inactive, meta::image, this::askLeader));
         Reconciler reconciler = new Reconciler(meta, node.host(), this, new HostedStreams(groups, meta), thread);
         running = new Running(meta, groups);
         meta.watch(new WantedStreams(groups)::update);
@@ -176,6 +182,30 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
                 ? CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.NOT_HOSTED, asked + " isn't here"))
                 : here.meta.handle(request);
+    }
+
+    /** What one stream asks of another: a few nodes are tried. An answer that comes after a crash is lost. */
+    private CompletableFuture<StreamResponse> askLeader(StreamRequest request) {
+        CompletableFuture<StreamResponse> answer = new CompletableFuture<>();
+        askLeader(request, SimulatedCluster.NODES, node.boots(), answer);
+        return answer;
+    }
+
+    private void askLeader(StreamRequest request, int tries, int boot, CompletableFuture<StreamResponse> answer) {
+        ClientLink link =
+                toLeaders.computeIfAbsent(request.stream(), stream -> new ClientLink(cluster, members, node.id));
+        link.ask(
+                request,
+                response -> node.receiveAnswer(boot, () -> {
+                    if (response != null) {
+                        answer.complete(response);
+                    } else if (tries > 1) {
+                        askLeader(request, tries - 1, boot, answer);
+                    } else {
+                        answer.completeExceptionally(
+                                new UnavailableException(UnavailableException.Reason.DEADLINE, "no leader"));
+                    }
+                }));
     }
 
     @Override

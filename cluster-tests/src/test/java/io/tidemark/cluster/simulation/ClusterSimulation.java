@@ -4,32 +4,41 @@ import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of a whole cluster: the meta group, its reconcilers, and streams that come and go under load. Faults for a while,
  * then calm, then everything must be as it is wanted.
  */
 final class ClusterSimulation implements Simulation {
-    static final Kind KIND = new Kind() {
-        @Override
-        public String name() {
-            return "cluster";
-        }
+    static final Kind KIND = new Of(
+            "cluster",
+            Stream.concat(Fault.LIKELY.stream(), Stream.of(Fault.Kind.DISK_LOSS))
+                    .toList(),
+            ClusterSimulation::streamsComeAndGo);
 
+    /** Clients that have begun their work. */
+    interface Workload {
+        /** Asked once the cluster has settled: the invariant that doesn't hold yet, a colon, and why; null where all do. */
+        @Nullable
+        String unsettled();
+    }
+
+    /** Runs of a cluster with that workload and these kinds of faults. */
+    record Of(String name, List<Fault.Kind> kinds, Function<ClusterSimulation, Workload> workload) implements Kind {
         @Override
         public List<Fault> faults(long seed) {
-            return Fault.of(seed, KINDS, FAULTS_BEGIN_NANOS, CALM_NANOS);
+            return Fault.of(seed, kinds, FAULTS_BEGIN_NANOS, CALM_NANOS);
         }
 
         @Override
         public Simulation build(long seed, Defect defect, List<Fault> faults) {
-            return new ClusterSimulation(seed, defect, faults);
+            return new ClusterSimulation(seed, defect, faults, workload);
         }
-    };
+    }
 
-    private static final List<Fault.Kind> KINDS = Stream.concat(Fault.LIKELY.stream(), Stream.of(Fault.Kind.DISK_LOSS))
-            .toList();
     private static final int OPERATORS = 2;
     private static final int PUBLISHERS = 2;
     private static final long FAULTS_BEGIN_NANOS = 3 * SECOND;
@@ -38,22 +47,30 @@ final class ClusterSimulation implements Simulation {
 
     final Timeline timeline;
     final ClusterInvariants invariants;
+    final ScriptedOutbox outbox;
     final List<ClusterMember> members = new ArrayList<>();
     private final SimulatedCluster cluster;
     private final Faults faults;
+    private final Workload workload;
     private boolean isOver;
 
-    ClusterSimulation(long seed, Defect defect, List<Fault> planned) {
+    private ClusterSimulation(
+            long seed, Defect defect, List<Fault> planned, Function<ClusterSimulation, Workload> clients) {
         timeline = new Timeline(seed);
+        outbox = new ScriptedOutbox(timeline);
         invariants = new ClusterInvariants(timeline, defect, OPERATORS + PUBLISHERS);
         cluster = invariants.cluster();
         faults = new Faults(cluster, () -> cluster.leader(ClusterMember.META).map(SimulatedRaft::node));
         faults.plan(planned);
         for (SimulatedNode node : cluster.nodes) {
-            ClusterMember member = new ClusterMember(node, cluster, members, new ScriptedOutbox(node.timeline));
+            ClusterMember member = new ClusterMember(node, cluster, members, outbox);
             node.runs(member);
             members.add(member);
         }
+        workload = clients.apply(this);
+    }
+
+    private Workload streamsComeAndGo() {
         int address = SimulatedCluster.NODES;
         for (int i = 0; i < OPERATORS; i++) {
             new SimulatedOperator(this, address++).begin();
@@ -61,6 +78,7 @@ final class ClusterSimulation implements Simulation {
         for (int i = 0; i < PUBLISHERS; i++) {
             new NamedPublisher(this, address++).begin();
         }
+        return () -> null;
     }
 
     ClientLink link(int address) {
@@ -82,6 +100,9 @@ final class ClusterSimulation implements Simulation {
 
     private void checkEnd() {
         String unsettled = invariants.unsettled();
+        if (unsettled == null) {
+            unsettled = workload.unsettled();
+        }
         if (unsettled == null) {
             isOver = true;
             invariants.atTheEnd();

@@ -15,6 +15,11 @@ final class ClusterSimulationTest {
         assertThat(Seeds.red(KIND, 500)).isEmpty();
     }
 
+    @Test
+    void messagesPassFromStreamToStreamOnce() {
+        assertThat(Seeds.red(Pipeline.KIND, 100)).isEmpty();
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @CsvSource({"1", "2", "3"})
     void aRunIsAFunctionOfItsSeed(long seed) {

@@ -21,6 +21,7 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.StreamPost;
 import io.tidemark.stream.command.ConsumerProgress;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.StreamCommand;
@@ -225,6 +226,19 @@ enum Defect {
         }
     },
 
+    DEAD_LETTERS_SENT_ONCE("Dead letters count as handed on whatever their stream answers.") {
+        @Override
+        Simulation.Kind kind() {
+            return Pipeline.KIND;
+        }
+
+        @Override
+        StreamPost post(StreamPost real) {
+            return (account, stream, command) ->
+                    real.propose(account, stream, command).exceptionally(failure -> new StreamReply.Done());
+        }
+    },
+
     CREATE_ANSWERED_BEFORE_COMMIT("As ACK_BEFORE_COMMIT, seen by those who create and delete.") {
         @Override
         Simulation.Kind kind() {
@@ -321,6 +335,10 @@ enum Defect {
     }
 
     GroupListener<StreamReply, StreamEffect> listener(GroupListener<StreamReply, StreamEffect> real) {
+        return real;
+    }
+
+    StreamPost post(StreamPost real) {
         return real;
     }
 

@@ -126,7 +126,7 @@ final class SimulatedConfigs {
         return copy(config, config.ackWaitNanos(), -1, push, 0);
     }
 
-    private static ConsumerConfig withMaxDeliver(ConsumerConfig config, int maxDeliver) {
+    static ConsumerConfig withMaxDeliver(ConsumerConfig config, int maxDeliver) {
         return copy(config, config.ackWaitNanos(), maxDeliver, config.push(), 0);
     }
 

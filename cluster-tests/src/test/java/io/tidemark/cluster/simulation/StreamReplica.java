@@ -1,5 +1,10 @@
 package io.tidemark.cluster.simulation;
 
+import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.subject.StreamSubjects;
+import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.meta.MetaImage;
+import io.tidemark.node.NamedStreams;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
@@ -47,7 +52,12 @@ final class StreamReplica implements Program, StreamHost {
 
     @Override
     public void boot() {
-        StreamGroups hosted = new StreamGroups(runtime(node, outbox, inactive));
+        StreamGroups hosted = new StreamGroups(runtime(
+                node,
+                outbox,
+                inactive,
+                () -> MetaImage.EMPTY,
+                request -> CompletableFuture.failedFuture(new IllegalStateException("no other streams"))));
         groups = hosted;
         GroupSpec<StreamEntry, StreamReply, StreamEffect> spec =
                 hosted.spec(GROUP, "simulated", founders(), Set.of(STREAM));
@@ -64,7 +74,15 @@ final class StreamReplica implements Program, StreamHost {
     }
 
     /** What streams' services run on, on this node. */
-    static GroupRuntime runtime(SimulatedNode node, Outbox outbox, InactiveConsumers inactive) {
+    static GroupRuntime runtime(
+            SimulatedNode node,
+            Outbox outbox,
+            InactiveConsumers inactive,
+            Supplier<MetaImage> images,
+            NamedStreams.Leaders leaders) {
+        SubjectRouter router =
+                new SubjectRouter(new StreamSubjects(), new HeapBudget(1 << 20).subscriptions(), bound -> 0);
+        NamedStreams others = new NamedStreams(images, router, "", leaders);
         Timeline timeline = node.timeline;
         return new GroupRuntime(
                 task -> node.later(timeline.between(0, 50 * Timeline.MICROSECOND), task),
@@ -75,10 +93,8 @@ final class StreamReplica implements Program, StreamHost {
                 outbox,
                 new SilentAdvisories(),
                 inactive,
-                (account, source) ->
-                        selector -> CompletableFuture.failedFuture(new IllegalStateException("no origins")),
-                (account, stream, command) ->
-                        CompletableFuture.failedFuture(new IllegalStateException("no other streams")));
+                others,
+                node.defect().post(others));
     }
 
     @Override
