@@ -2,6 +2,7 @@ package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.gateway.json.StreamConfigJson;
 import io.tidemark.gateway.route.RouteConfig;
 import io.tidemark.gateway.route.Routes;
@@ -181,7 +182,8 @@ class StorelessNodeTest {
 
     private static MetaImage stream(String subject) {
         StreamConfig config = accepted(StreamConfigRules.completeNew(
-                accepted(StreamConfigJson.read(Bytes.utf8("{\"name\":\"S\",\"subjects\":[\"" + subject + "\"]}"))),
+                accepted(StreamConfigJson.read(
+                        JsonBody.strict(Bytes.utf8("{\"name\":\"S\",\"subjects\":[\"" + subject + "\"]}")))),
                 ServerLimits.NONE));
         StreamAssignment stream = new StreamAssignment(
                 new StreamId("S"),

@@ -173,8 +173,15 @@ final class StoreStack implements AutoCloseable {
                 new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta.client()), timer);
         client = routed;
 
-        api = new ApiRouter(
-                new ApiServices(meta.client(), client, replies, accounts, server, wallNanos, directory.scratch()));
+        api = new ApiRouter(new ApiServices(
+                meta.client(),
+                client,
+                replies,
+                accounts,
+                server,
+                wallNanos,
+                directory.scratch(),
+                config.jetStream().strict()));
         gateway.serve(api);
         if (routes != null) {
             serve(routes, stores);

@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.gateway.json.StreamConfigJson;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
@@ -37,8 +38,9 @@ final class Assignments {
 
     static StreamAssignment stream(int number, int replicas) {
         String json = "{\"name\":\"N%d\",\"num_replicas\":%d}".formatted(number, replicas);
-        StreamConfigRequest request =
-                ((Checked.Accepted<StreamConfigRequest>) StreamConfigJson.read(Bytes.utf8(json))).config();
+        StreamConfigRequest request = ((Checked.Accepted<StreamConfigRequest>)
+                        StreamConfigJson.read(JsonBody.strict(Bytes.utf8(json))))
+                .config();
         StreamConfig config =
                 ((Checked.Accepted<StreamConfig>) StreamConfigRules.completeNew(request, CLUSTER)).config();
         List<PeerId> peers =

@@ -3,6 +3,7 @@ package io.tidemark.meta;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupId;
 import io.tidemark.stream.model.MapView;
+import io.tidemark.stream.model.StreamSource;
 import io.tidemark.stream.model.TrackedMap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -22,12 +24,18 @@ import org.pcollections.TreePMap;
  */
 public final class Streams extends MapView<Integer, StreamAssignment> {
     public static final Streams NONE = new Streams(
-            TrackedMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), TreePMap.empty());
+            TrackedMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            TreePMap.empty());
 
     private final TrackedMap<Integer, StreamAssignment> byNumber;
     private final PMap<String, Integer> numbers;
     private final PMap<String, PSortedMap<String, StreamAssignment>> byAccount;
     private final PMap<GroupId, PSortedMap<Integer, StreamAssignment>> byGroup;
+    private final PMap<Origin, PSortedMap<String, StreamAssignment>> mirrors;
     private final PSortedMap<Integer, StreamAssignment> unsettled;
 
     private Streams(
@@ -35,12 +43,14 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
             PMap<String, Integer> numbers,
             PMap<String, PSortedMap<String, StreamAssignment>> byAccount,
             PMap<GroupId, PSortedMap<Integer, StreamAssignment>> byGroup,
+            PMap<Origin, PSortedMap<String, StreamAssignment>> mirrors,
             PSortedMap<Integer, StreamAssignment> unsettled) {
         super(byNumber);
         this.byNumber = byNumber;
         this.numbers = numbers;
         this.byAccount = byAccount;
         this.byGroup = byGroup;
+        this.mirrors = mirrors;
         this.unsettled = unsettled;
     }
 
@@ -66,6 +76,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                 rest.numbers.plus(stream.id().value(), number),
                 changed(rest.byAccount, stream.account(), names -> names.plus(name, stream)),
                 changed(rest.byGroup, stream.group(), group -> group.plus(number, stream)),
+                rest.mirrorsChanged(stream, names -> names.plus(name, stream)),
                 isUnsettled(stream) ? rest.unsettled.plus(number, stream) : rest.unsettled);
     }
 
@@ -79,6 +90,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                         stream.account(),
                         names -> names.minus(stream.config().name())),
                 changed(byGroup, stream.group(), group -> group.minus(number)),
+                mirrorsChanged(stream, names -> names.minus(stream.config().name())),
                 unsettled.minus(number));
     }
 
@@ -94,6 +106,22 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
 
     private static boolean isUnsettled(StreamAssignment stream) {
         return !stream.givenUp().isEmpty() || stream.replicas().former() != null;
+    }
+
+    /** A stream that others mirror, whether it exists or not. */
+    private record Origin(String account, String name) {}
+
+    private PMap<Origin, PSortedMap<String, StreamAssignment>> mirrorsChanged(
+            StreamAssignment stream, UnaryOperator<PSortedMap<String, StreamAssignment>> change) {
+        StreamSource origin = stream.config().origins().mirror();
+        return origin == null || origin.external() != null
+                ? mirrors
+                : changed(mirrors, new Origin(stream.account(), origin.name()), change);
+    }
+
+    /** Names of the stream's mirrors in its own account, sorted. */
+    public Set<String> mirrorsOf(String account, String name) {
+        return mirrors.getOrDefault(new Origin(account, name), TreePMap.empty()).keySet();
     }
 
     /** Numbers of the streams that may be otherwise than in an earlier image, those that are new or gone among them. */

@@ -4,6 +4,7 @@ import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
 import io.tidemark.gateway.json.ApiErrorJson;
 import io.tidemark.gateway.json.EmptyBody;
 import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
@@ -26,12 +27,13 @@ record ApiCall(
         ApiRequest request,
         String account,
         List<String> arguments,
+        JsonBody body,
         AccountLimits limits,
         FrameOperations frames) {
     /** The same for the account that the first argument names, with the arguments behind it. */
     ApiCall inNamedAccount() {
         return new ApiCall(
-                operation, request, arguments.get(0), arguments.subList(1, arguments.size()), limits, frames);
+                operation, request, arguments.get(0), arguments.subList(1, arguments.size()), body, limits, frames);
     }
 
     /** Most operations' first argument. */
@@ -42,10 +44,6 @@ record ApiCall(
     /** The second argument of most operations on consumers. */
     String consumerName() {
         return arguments.get(1);
-    }
-
-    Bytes body() {
-        return request.payload();
     }
 
     boolean isBodyEmpty() {

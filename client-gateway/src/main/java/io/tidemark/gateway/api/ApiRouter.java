@@ -3,6 +3,7 @@ package io.tidemark.gateway.api;
 import io.tidemark.gateway.api.ApiOperation.ErrorFields;
 import io.tidemark.gateway.api.ApiOperation.Operation;
 import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
@@ -209,7 +210,14 @@ public final class ApiRouter {
         ApiOperation system = operation(systemOperations, tokens);
         if (system != null) {
             List<String> arguments = tokens.subList(system.verbTokens(), tokens.size());
-            ApiCall call = new ApiCall(system, request, request.account(), arguments, NO_LIMITS, frames);
+            ApiCall call = new ApiCall(
+                    system,
+                    request,
+                    request.account(),
+                    arguments,
+                    new JsonBody(request.payload(), services.isStrict()),
+                    NO_LIMITS,
+                    frames);
             if (mayAsk(call)) {
                 finish(
                         call,
@@ -252,6 +260,7 @@ public final class ApiRouter {
                 request,
                 request.account(),
                 arguments,
+                new JsonBody(request.payload(), services.isStrict()),
                 limits == null ? NO_LIMITS : limits,
                 frames);
         CompletableFuture<ApiAnswer> answer;

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
  *
  * @param nowNanos since the epoch
  * @param scratch a directory for files that are deleted after use
+ * @param isStrict whether unknown fields of requests are refused
  */
 public record ApiServices(
         MetaClient meta,
@@ -18,4 +19,5 @@ public record ApiServices(
         JetStreamAccounts accounts,
         ServerIdentity server,
         LongSupplier nowNanos,
-        Path scratch) {}
+        Path scratch,
+        boolean isStrict) {}

@@ -25,9 +25,11 @@ import io.tidemark.stream.model.StreamOriginRules;
 import io.tidemark.stream.model.Subject;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** The API's operations on streams. */
 final class StreamApi {
@@ -130,6 +132,8 @@ final class StreamApi {
                     .thenApply(response -> described(call, response, (json, status) -> {
                         writeSubjectsPage(json, status, offset);
                         StreamInfoJson.write(json, status, clusters.always(stream, status.group()), now());
+                        json.textIfAny("domain", services.server().domain());
+                        writeAlternates(json, call);
                     }));
         });
     }
@@ -278,7 +282,10 @@ final class StreamApi {
         }
         return described(call, put).thenApply(response -> {
             advisories.streamUpdated(call.account(), call.streamName());
-            return described(call, response, (json, status) -> writeInfo(json, call, status));
+            return described(call, response, (json, status) -> {
+                writeInfo(json, call, status);
+                writeLoneDomain(json);
+            });
         });
     }
 
@@ -302,12 +309,35 @@ final class StreamApi {
         StreamInfoJson.write(json, status, clusters.of(stream, status.group()), now());
     }
 
+    /** In lists and in answers to updates, nats-server names the domain only where there is no cluster. */
+    private void writeLoneDomain(Json json) {
+        json.textIfAny(
+                "domain",
+                services.server().isClustered() ? "" : services.server().domain());
+    }
+
+    /** In a cluster, where the stream has mirrors: all streams that its messages can be read from. */
+    private void writeAlternates(Json json, ApiCall call) {
+        ServerIdentity server = services.server();
+        Set<String> mirrors = services.meta().image().streams().mirrorsOf(call.account(), call.streamName());
+        if (server.isClustered() && !mirrors.isEmpty()) {
+            json.objects(
+                    "alternates",
+                    Stream.concat(Stream.of(call.streamName()), mirrors.stream())
+                            .toList(),
+                    (fields, name) -> fields.text("name", name)
+                            .textIfAny("domain", server.domain())
+                            .text("cluster", server.clusterName()));
+        }
+    }
+
     private void writeInfos(Json json, List<Described> streams) {
         List<Described> answered =
                 streams.stream().filter(stream -> stream.status().isPresent()).toList();
         json.objects("streams", answered, (item, described) -> {
             StreamStatus status = described.status().orElseThrow();
             StreamInfoJson.writeListed(item, status, clusters.of(described.stream(), status.group()), now());
+            writeLoneDomain(item);
         });
         json.textsIfAny(
                 "missing",

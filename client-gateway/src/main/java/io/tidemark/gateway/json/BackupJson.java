@@ -75,19 +75,19 @@ public final class BackupJson {
      */
     public record RestoredConsumer(ConsumerConfigRequest config, long floorStream, long floorConsumer) {}
 
-    public static Checked<SnapshotRequest> readSnapshot(Bytes body) {
+    public static Checked<SnapshotRequest> readSnapshot(JsonBody body) {
         return SNAPSHOT.read(body, new Draft(), Draft::request);
     }
 
     /** The hidden config's subject is {@code holdingSubject}. */
-    public static Checked<RestoreRequest> readRestore(Bytes body, String holdingSubject) {
-        return RESTORE.read(body, new RestoreDraft(), draft -> draft.request(holdingSubject));
+    public static Checked<RestoreRequest> readRestore(JsonBody body, String holdingSubject) {
+        return RESTORE.read(body, new RestoreDraft(), draft -> draft.request(holdingSubject, body.isStrict()));
     }
 
     /** Reads a consumer's entry in a backup. */
     public static Checked<RestoredConsumer> readConsumer(Bytes definition) {
         return CONSUMER.read(
-                definition,
+                JsonBody.strict(definition),
                 new ConsumerDraft(),
                 draft -> new Checked.Accepted<>(
                         new RestoredConsumer(draft.config.request(false), draft.floorStream, draft.floorConsumer)));
@@ -95,7 +95,8 @@ public final class BackupJson {
 
     /** The last sequence in the state that a backup begins with. */
     public static Checked<Long> readLastSequence(Bytes state) {
-        return STATE.read(state, new RestoreDraft(), draft -> new Checked.Accepted<>(draft.lastSequence));
+        return STATE.read(
+                JsonBody.strict(state), new RestoreDraft(), draft -> new Checked.Accepted<>(draft.lastSequence));
     }
 
     /** The state that a backup begins with. */
@@ -152,8 +153,8 @@ public final class BackupJson {
         private long firstSequence;
         private long lastSequence;
 
-        private Checked<RestoreRequest> request(String holdingSubject) {
-            Place place = Place.BODY.field("JSApiStreamRestoreRequest", "config");
+        private Checked<RestoreRequest> request(String holdingSubject, boolean isStrict) {
+            Place place = new Place("", "", isStrict).field("JSApiStreamRestoreRequest", "config");
             try {
                 StreamConfigRequest asked = StreamConfigJson.readAt(config, place);
                 StreamConfigRequest hidden = config instanceof Map<?, ?> map

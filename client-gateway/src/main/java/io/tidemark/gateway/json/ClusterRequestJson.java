@@ -1,7 +1,6 @@
 package io.tidemark.gateway.json;
 
 import io.tidemark.meta.Successor;
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import java.util.List;
 
@@ -34,8 +33,8 @@ public final class ClusterRequestJson {
      */
     public record MoveRequest(String server, String cluster, String domain, List<String> tags) {}
 
-    public static Checked<MoveRequest> readMove(Bytes body) {
-        return EmptyBody.isEmpty(body) ? new Draft().move() : MOVE.read(body, new Draft(), Draft::move);
+    public static Checked<MoveRequest> readMove(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes()) ? new Draft().move() : MOVE.read(body, new Draft(), Draft::move);
     }
 
     /**
@@ -48,8 +47,10 @@ public final class ClusterRequestJson {
     public record ClusterRequest(String peer, String peerId, String cluster, Successor successor) {}
 
     /** A body that doesn't begin as an object asks for nothing in particular. */
-    public static Checked<ClusterRequest> read(Bytes body) {
-        return EmptyBody.looksLikeJson(body) ? FIELDS.read(body, new Draft(), Draft::request) : new Draft().request();
+    public static Checked<ClusterRequest> read(JsonBody body) {
+        return EmptyBody.looksLikeJson(body.bytes())
+                ? FIELDS.read(body, new Draft(), Draft::request)
+                : new Draft().request();
     }
 
     /** What was read so far. */

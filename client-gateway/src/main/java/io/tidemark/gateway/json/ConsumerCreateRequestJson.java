@@ -1,7 +1,6 @@
 package io.tidemark.gateway.json;
 
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.ConsumerConfigRequest;
 
@@ -25,8 +24,8 @@ public final class ConsumerCreateRequestJson {
     public record ConsumerCreateRequest(String stream, ConsumerConfigRequest config, Action action) {}
 
     /** The request as sent, or what is wrong with it. An empty body is one that says nothing. */
-    public static Checked<ConsumerCreateRequest> read(Bytes body) {
-        return EmptyBody.isEmpty(body)
+    public static Checked<ConsumerCreateRequest> read(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Accepted<>(new Draft().request())
                 : FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()));
     }

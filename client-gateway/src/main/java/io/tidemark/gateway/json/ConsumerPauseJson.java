@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 
 /** The request that pauses a consumer or lets it go on, and its answer. */
@@ -13,8 +12,8 @@ public final class ConsumerPauseJson {
     private ConsumerPauseJson() {}
 
     /** Until when the consumer is to be paused, since the epoch; 0: not at all. */
-    public static Checked<Long> read(Bytes body) {
-        return EmptyBody.looksLikeJson(body)
+    public static Checked<Long> read(JsonBody body) {
+        return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.untilNanos))
                 : new Checked.Accepted<>(0L);
     }

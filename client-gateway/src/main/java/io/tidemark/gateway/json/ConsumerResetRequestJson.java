@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 
 /** The request that lets a consumer begin anew. */
@@ -11,8 +10,8 @@ public final class ConsumerResetRequestJson {
     private ConsumerResetRequestJson() {}
 
     /** The sequence to begin at; 0: the first one that isn't settled. */
-    public static Checked<Long> read(Bytes body) {
-        return EmptyBody.isEmpty(body)
+    public static Checked<Long> read(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Accepted<>(0L)
                 : FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.sequence));
     }

@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 
@@ -12,7 +11,7 @@ public final class ConsumerUnpinRequestJson {
     private ConsumerUnpinRequestJson() {}
 
     /** The group's name. */
-    public static Checked<String> read(Bytes body) {
+    public static Checked<String> read(JsonBody body) {
         return FIELDS.read(body, new Draft(), Draft::named);
     }
 

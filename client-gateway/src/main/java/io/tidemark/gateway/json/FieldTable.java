@@ -1,7 +1,6 @@
 package io.tidemark.gateway.json;
 
 import io.tidemark.gateway.json.GoValue.Place;
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 import java.util.LinkedHashMap;
@@ -160,9 +159,9 @@ final class FieldTable<D, V> {
     }
 
     /** Reads a body into the draft; the result is made from it, or says with Go's text what is wrong. */
-    <T> Checked<T> read(Bytes body, D draft, Function<D, Checked<T>> finish) {
+    <T> Checked<T> read(JsonBody body, D draft, Function<D, Checked<T>> finish) {
         try {
-            readAt(JsonTree.parse(body), draft, Place.BODY);
+            readAt(JsonTree.parse(body.bytes()), draft, new Place("", "", body.isStrict()));
         } catch (JsonProblem problem) {
             String text = strict ? problem.text() : problem.textWithoutOffset();
             return new Checked.Refused<>(JetStreamApiError.INVALID_JSON.with(text));
@@ -195,7 +194,7 @@ final class FieldTable<D, V> {
         if (field == null) {
             field = byName.get(key.toLowerCase(Locale.ROOT));
         }
-        if (field == null && strict) {
+        if (field == null && strict && place.isStrict()) {
             throw new JsonProblem("json: unknown field \"" + key + "\"");
         }
         if (field != null && (value != JsonTree.NULL || field.readsNull())) {

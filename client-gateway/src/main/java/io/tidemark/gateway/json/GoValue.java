@@ -19,16 +19,16 @@ final class GoValue {
      * @param struct the Go type that holds the field, empty for the body itself
      * @param path the field's names from the body on, joined by dots
      */
-    record Place(String struct, String path) {
-        static final Place BODY = new Place("", "");
+    record Place(String struct, String path, boolean isStrict) {
+        static final Place BODY = new Place("", "", true);
 
         Place field(String goStruct, String name) {
-            return new Place(goStruct, path.isEmpty() ? name : path + "." + name);
+            return new Place(goStruct, path.isEmpty() ? name : path + "." + name, isStrict);
         }
 
         /** This place as Go names it where the field's type is embedded: with that type in the path. */
         Place embedded(String goType) {
-            return new Place(struct, goType + "." + path);
+            return new Place(struct, goType + "." + path, isStrict);
         }
 
         JsonProblem mismatch(String found, String type) {

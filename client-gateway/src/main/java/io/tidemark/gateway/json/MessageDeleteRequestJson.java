@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 
@@ -20,8 +19,8 @@ public final class MessageDeleteRequestJson {
     public record MessageDeleteRequest(long sequence, boolean erase) {}
 
     /** An empty body is a bad request. */
-    public static Checked<MessageDeleteRequest> read(Bytes body) {
-        return EmptyBody.isEmpty(body)
+    public static Checked<MessageDeleteRequest> read(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())
                 : FIELDS.read(
                         body,

@@ -32,8 +32,8 @@ public final class MessageSelectorJson {
     }
 
     /** For {@code STREAM.MSG.GET}: one message, strictly read. */
-    public static Checked<MessageQuery> read(Bytes body) {
-        return EmptyBody.isEmpty(body)
+    public static Checked<MessageQuery> read(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())
                 : STRICT.read(body, new Draft(), MessageSelectorJson::single);
     }
@@ -61,7 +61,8 @@ public final class MessageSelectorJson {
     }
 
     private static boolean reads(Bytes body, Draft draft) {
-        return LENIENT.read(body, draft, read -> new Checked.Accepted<>(read)) instanceof Checked.Accepted;
+        return LENIENT.read(new JsonBody(body, false), draft, read -> new Checked.Accepted<>(read))
+                instanceof Checked.Accepted;
     }
 
     private static Checked<MessageQuery> single(Draft draft) {

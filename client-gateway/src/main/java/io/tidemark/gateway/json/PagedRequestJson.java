@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 
 /** The body of names and list requests. */
@@ -22,17 +21,17 @@ public final class PagedRequestJson {
     public record PagedRequest(int offset, String subject) {}
 
     /** For streams' names. A body that doesn't begin as an object or array is ignored. */
-    public static Checked<PagedRequest> readStreamNames(Bytes body) {
+    public static Checked<PagedRequest> readStreamNames(JsonBody body) {
         return read(STREAM_NAMES, body);
     }
 
     /** For streams. A body that doesn't begin as an object or array is ignored. */
-    public static Checked<PagedRequest> readStreams(Bytes body) {
+    public static Checked<PagedRequest> readStreams(JsonBody body) {
         return read(STREAMS, body);
     }
 
     /** For consumers: no subject. */
-    public static Checked<PagedRequest> readConsumers(Bytes body) {
+    public static Checked<PagedRequest> readConsumers(JsonBody body) {
         return read(CONSUMERS, body);
     }
 
@@ -44,8 +43,8 @@ public final class PagedRequestJson {
                                 draft.offset = GoValue.integer(value, place.embedded("ApiPagedRequest")));
     }
 
-    private static Checked<PagedRequest> read(FieldTable<Draft, Void> fields, Bytes body) {
-        return EmptyBody.looksLikeJson(body)
+    private static Checked<PagedRequest> read(FieldTable<Draft, Void> fields, JsonBody body) {
+        return EmptyBody.looksLikeJson(body.bytes())
                 ? fields.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()))
                 : new Checked.Accepted<>(new PagedRequest(0, ""));
     }

@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 
@@ -23,8 +22,8 @@ public final class PurgeRequestJson {
     public record PurgeRequest(String filter, long belowSequence, long keep) {}
 
     /** A body that doesn't begin as an object or array is ignored. */
-    public static Checked<PurgeRequest> read(Bytes body) {
-        return EmptyBody.looksLikeJson(body)
+    public static Checked<PurgeRequest> read(JsonBody body) {
+        return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), Draft::request)
                 : new Checked.Accepted<>(new PurgeRequest("", 0, 0));
     }

@@ -4,7 +4,6 @@ import static io.tidemark.gateway.json.FieldTable.Shown.ALWAYS;
 import static io.tidemark.gateway.json.FieldTable.Shown.IF_ANY;
 
 import io.tidemark.gateway.json.GoValue.Place;
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.StreamConfig;
@@ -209,13 +208,13 @@ public final class StreamConfigJson {
             .input(
                     "pedantic",
                     (draft, value, place) ->
-                            draft.pedantic = GoValue.flag(value, new Place("StreamConfigRequest", "pedantic")));
+                            draft.pedantic = GoValue.flag(value, Place.BODY.field("StreamConfigRequest", "pedantic")));
 
     private StreamConfigJson() {}
 
     /** The request as sent, or what is wrong with it. An empty body is one that says nothing. */
-    public static Checked<StreamConfigRequest> read(Bytes body) {
-        return EmptyBody.isEmpty(body)
+    public static Checked<StreamConfigRequest> read(JsonBody body) {
+        return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Accepted<>(StreamConfigRequest.of(StreamConfigRequest.EMPTY))
                 : FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()));
     }

@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
 
 /** The body of a stream info request. */
@@ -23,8 +22,8 @@ public final class StreamInfoRequestJson {
     public record StreamInfoRequest(int offset, boolean deletedDetails, String subjectsFilter) {}
 
     /** A body that doesn't begin as an object or array is ignored. */
-    public static Checked<StreamInfoRequest> read(Bytes body) {
-        return EmptyBody.looksLikeJson(body)
+    public static Checked<StreamInfoRequest> read(JsonBody body) {
+        return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()))
                 : new Checked.Accepted<>(new StreamInfoRequest(0, false, ""));
     }

@@ -41,6 +41,7 @@ public final class AppendBatcher {
     private final Map<Integer, StreamAppender> appenders = new HashMap<>();
     private final Set<StreamAppender> toFlush = new LinkedHashSet<>();
     private long lastProposer;
+    private int sweepAtSize = SWEEP_SIZE;
 
     /**
      * A batcher for one event loop.
@@ -142,8 +143,9 @@ public final class AppendBatcher {
         if (known != null) {
             return known;
         }
-        if (appenders.size() >= SWEEP_SIZE) {
+        if (appenders.size() >= sweepAtSize) {
             appenders.values().removeIf(StreamAppender::isIdle);
+            sweepAtSize = Math.max(SWEEP_SIZE, 2 * appenders.size());
         }
         StreamAppender fresh = new StreamAppender(
                 progress -> new FrameSender(stream, client, tasks, this::nextProposer, progress), tasks, memory);

@@ -6,6 +6,7 @@ import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import java.nio.charset.StandardCharsets;
 
@@ -13,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 public final class PubAcks {
     /** Of a sequence. */
     private static final int MAX_DIGITS = 19;
+
+    private static final Bytes OVERRUN = Bytes.utf8("NATS/1.0 429 Too Many Requests\r\n\r\n");
 
     private final SubjectRouter router;
     private final String domain;
@@ -104,7 +107,8 @@ public final class PubAcks {
 
     /** As {@link #rejected}, whatever the reply subject says. */
     void refused(RouteCache account, String reply, String stream, Rejected reason) {
-        send(account, reply, error(stream, reason));
+        Bytes headers = reason.error() == JetStreamApiError.TOO_MANY_REQUESTS ? OVERRUN : Bytes.EMPTY;
+        router.send(account, new Message(reply, "", headers, error(stream, reason)));
     }
 
     /** How far a batch's messages were stored, and after how many more the next such answer comes. */

@@ -38,10 +38,14 @@ final class ApiFixture implements JetStreamAccounts {
     private final String clusterName;
 
     ApiFixture(String clusterName) {
+        this(clusterName, "", true);
+    }
+
+    ApiFixture(String clusterName, String domain, boolean isStrict) {
         this.clusterName = clusterName;
-        ServerIdentity server = new ServerIdentity("n1", "NSERVER", "0.0.0.0", clusterName, "");
+        ServerIdentity server = new ServerIdentity("n1", "NSERVER", "0.0.0.0", clusterName, domain);
         router = new ApiRouter(
-                new ApiServices(meta, streams, replies, this, server, () -> NOW_NANOS, Path.of("target")));
+                new ApiServices(meta, streams, replies, this, server, () -> NOW_NANOS, Path.of("target"), isStrict));
         loop = router.newLoop(this::submit);
     }
 

@@ -138,6 +138,27 @@ class ApiRequestsTest {
     }
 
     @Test
+    void unknownFieldsArePassedOverWhereTheServerIsNotStrict() {
+        String config = "{\"name\":\"L\",\"novel\":1,\"placement\":{\"novel\":2}}";
+
+        assertThat(ApiFixture.standalone().ask("STREAM.CREATE.L", config)).contains("unknown field");
+        assertThat(new ApiFixture("", "", false).ask("STREAM.CREATE.L", config)).contains("\"did_create\":true");
+    }
+
+    @Test
+    void aStreamsInfoNamesItsDomainAndItsMirrors() {
+        ApiFixture hub = new ApiFixture("C", "hub", true);
+        hub.ask("STREAM.CREATE.O", "{\"name\":\"O\"}");
+        hub.ask("STREAM.CREATE.M", "{\"name\":\"M\",\"mirror\":{\"name\":\"O\"}}");
+
+        assertThat(hub.ask("STREAM.INFO.O", ""))
+                .contains("\"alternates\":[{\"name\":\"O\",\"domain\":\"hub\",\"cluster\":\"C\"},"
+                        + "{\"name\":\"M\",\"domain\":\"hub\",\"cluster\":\"C\"}]");
+        hub.ask("STREAM.DELETE.M", "");
+        assertThat(hub.ask("STREAM.INFO.O", "")).contains("\"domain\":\"hub\"").doesNotContain("alternates");
+    }
+
+    @Test
     void whetherSomethingExistsIsOpenWhereNobodyLeads() {
         api.meta.fallBehind();
         api.meta.loseLeader();

@@ -33,7 +33,8 @@ class RestoreJobTest {
                 fixture,
                 new ServerIdentity("n1", "NSERVER", "0.0.0.0", "", ""),
                 () -> ApiFixture.NOW_NANOS,
-                scratch));
+                scratch,
+                true));
         ApiLoop loop = router.newLoop((stream, operation) -> CompletableFuture.failedFuture(
                 new UnavailableException(UnavailableException.Reason.UNREACHABLE, "not needed here")));
 

@@ -69,7 +69,7 @@ class ConsumerConfigJsonTest {
             """)
     void pedanticRequestsAreNotMended(String config, String expected) {
         ConsumerCreateRequest request = RequestTable.accepted(ConsumerCreateRequestJson.read(
-                Bytes.utf8("{\"stream_name\":\"A\",\"pedantic\":true,\"config\":" + config + "}")));
+                JsonBody.strict(Bytes.utf8("{\"stream_name\":\"A\",\"pedantic\":true,\"config\":" + config + "}"))));
 
         assertThat(RequestTable.outcome(ConsumerConfigRules.complete(request.config(), CAPPED, TIGHT, "drawn")))
                 .isEqualTo("400/10157 pedantic mode: " + expected);
@@ -195,14 +195,14 @@ class ConsumerConfigJsonTest {
             {"foo":1}          | invalid JSON: json: unknown field "foo"
             """)
     void requestItselfIsStrict(String body, String expected) {
-        assertThat(RequestTable.outcome(ConsumerCreateRequestJson.read(Bytes.utf8(body))))
+        assertThat(RequestTable.outcome(ConsumerCreateRequestJson.read(JsonBody.strict(Bytes.utf8(body)))))
                 .isEqualTo("400/10025 " + expected);
     }
 
     @Test
     void actionDefaultsToCreateOrUpdate() {
-        ConsumerCreateRequest request =
-                RequestTable.accepted(ConsumerCreateRequestJson.read(Bytes.utf8("{\"stream_name\":\"A\"}")));
+        ConsumerCreateRequest request = RequestTable.accepted(
+                ConsumerCreateRequestJson.read(JsonBody.strict(Bytes.utf8("{\"stream_name\":\"A\"}"))));
 
         assertThat(request.action()).isEqualTo(Action.CREATE_OR_UPDATE);
         assertThat(request.stream()).isEqualTo("A");
@@ -214,12 +214,12 @@ class ConsumerConfigJsonTest {
 
     private static StreamConfig stream(String body) {
         return RequestTable.accepted(StreamConfigRules.completeNew(
-                RequestTable.accepted(StreamConfigJson.read(Bytes.utf8(body))), ServerLimits.NONE));
+                RequestTable.accepted(StreamConfigJson.read(JsonBody.strict(Bytes.utf8(body)))), ServerLimits.NONE));
     }
 
     private static Checked<ConsumerConfig> create(String config, StreamConfig stream, ServerLimits limits) {
-        Checked<ConsumerCreateRequest> request =
-                ConsumerCreateRequestJson.read(Bytes.utf8("{\"stream_name\":\"A\",\"config\":" + config + "}"));
+        Checked<ConsumerCreateRequest> request = ConsumerCreateRequestJson.read(
+                JsonBody.strict(Bytes.utf8("{\"stream_name\":\"A\",\"config\":" + config + "}")));
         if (request instanceof Checked.Refused<ConsumerCreateRequest> refused) {
             return new Checked.Refused<>(refused.reason());
         }

@@ -29,7 +29,7 @@ class RequestBodiesTest {
         {"seq":1,"max_bytes":-1}                                     | AT
         """)
     void messageIsSelectedInOneWay(String body, Kind expected) {
-        MessageQuery query = RequestTable.accepted(MessageSelectorJson.read(Bytes.utf8(body)));
+        MessageQuery query = RequestTable.accepted(MessageSelectorJson.read(JsonBody.strict(Bytes.utf8(body))));
 
         assertThat(query.selector().kind()).isEqualTo(expected);
         assertThat(query.selector().batch()).isEqualTo(1);
@@ -51,7 +51,7 @@ class RequestBodiesTest {
                 "{\"seq\":1,\"max_bytes\":1}",
             })
     void noOrSeveralWaysAreABadRequest(String body) {
-        assertThat(RequestTable.outcome(MessageSelectorJson.read(Bytes.utf8(body))))
+        assertThat(RequestTable.outcome(MessageSelectorJson.read(JsonBody.strict(Bytes.utf8(body)))))
                 .isEqualTo("400/10003 bad request");
     }
 
@@ -194,38 +194,39 @@ class RequestBodiesTest {
         [1]                       | 400/10025 invalid JSON: json: cannot unmarshal array into Go value of type server.JSApiConsumersRequest
         """)
     void listBodiesAreOptional(String body, String expected) {
-        assertThat(RequestTable.outcome(PagedRequestJson.readConsumers(Bytes.utf8(body))))
+        assertThat(RequestTable.outcome(PagedRequestJson.readConsumers(JsonBody.strict(Bytes.utf8(body)))))
                 .isEqualTo(expected);
     }
 
     @Test
     void purgeTakesASequenceOrAKeep() {
-        assertThat(RequestTable.outcome(PurgeRequestJson.read(Bytes.utf8("{\"seq\":1,\"keep\":1}"))))
+        assertThat(RequestTable.outcome(PurgeRequestJson.read(JsonBody.strict(Bytes.utf8("{\"seq\":1,\"keep\":1}")))))
                 .isEqualTo("400/10003 bad request");
-        assertThat(RequestTable.accepted(PurgeRequestJson.read(Bytes.utf8(" {\"filter\":\"a\",\"keep\":3}"))))
+        assertThat(RequestTable.accepted(
+                        PurgeRequestJson.read(JsonBody.strict(Bytes.utf8(" {\"filter\":\"a\",\"keep\":3}")))))
                 .isEqualTo(new PurgeRequestJson.PurgeRequest("a", 0, 3));
     }
 
     @Test
     void messageDeleteErasesUnlessToldNotTo() {
-        assertThat(RequestTable.accepted(MessageDeleteRequestJson.read(Bytes.utf8("{\"seq\":4}")))
+        assertThat(RequestTable.accepted(MessageDeleteRequestJson.read(JsonBody.strict(Bytes.utf8("{\"seq\":4}"))))
                         .erase())
                 .isTrue();
-        assertThat(RequestTable.outcome(MessageDeleteRequestJson.read(Bytes.utf8(" {} "))))
+        assertThat(RequestTable.outcome(MessageDeleteRequestJson.read(JsonBody.strict(Bytes.utf8(" {} ")))))
                 .isEqualTo("400/10003 bad request");
     }
 
     @Test
     void infoBodyIsRead() {
-        assertThat(RequestTable.accepted(StreamInfoRequestJson.read(
-                        Bytes.utf8("{\"offset\":3,\"deleted_details\":true,\"subjects_filter\":\">\"}"))))
+        assertThat(RequestTable.accepted(StreamInfoRequestJson.read(JsonBody.strict(
+                        Bytes.utf8("{\"offset\":3,\"deleted_details\":true,\"subjects_filter\":\">\"}")))))
                 .isEqualTo(new StreamInfoRequestJson.StreamInfoRequest(3, true, ">"));
     }
 
     @Test
     void selectorNamesItsSubjects() {
-        MessageQuery query = RequestTable.accepted(
-                MessageSelectorJson.read(Bytes.utf8("{\"next_by_subj\":\"a.*\",\"seq\":3,\"no_hdr\":true}")));
+        MessageQuery query = RequestTable.accepted(MessageSelectorJson.read(
+                JsonBody.strict(Bytes.utf8("{\"next_by_subj\":\"a.*\",\"seq\":3,\"no_hdr\":true}"))));
 
         assertThat(query.selector().subjects()).isEqualTo(List.of("a.*"));
         assertThat(query.selector().sequence()).isEqualTo(3);

@@ -152,12 +152,12 @@ class StreamConfigJsonTest {
     private static StreamConfig update(String fields) {
         String body = fields.equals("{}") ? "{\"name\":\"A\"}" : "{\"name\":\"A\"," + fields.substring(1);
         ServerLimits clustered = new ServerLimits(0, 0, 0, "C1", AccountLimits.NONE);
-        Checked<StreamConfigRequest> request = StreamConfigJson.read(Bytes.utf8(body));
+        Checked<StreamConfigRequest> request = StreamConfigJson.read(JsonBody.strict(Bytes.utf8(body)));
         return RequestTable.accepted(StreamConfigRules.completeUpdate(RequestTable.accepted(request), clustered));
     }
 
     private static Checked<StreamConfig> create(String body, ServerLimits limits) {
-        Checked<StreamConfigRequest> request = StreamConfigJson.read(Bytes.utf8(body));
+        Checked<StreamConfigRequest> request = StreamConfigJson.read(JsonBody.strict(Bytes.utf8(body)));
         if (request instanceof Checked.Refused<StreamConfigRequest> refused) {
             return new Checked.Refused<>(refused.reason());
         }

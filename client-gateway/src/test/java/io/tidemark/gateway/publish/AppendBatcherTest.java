@@ -229,7 +229,10 @@ class AppendBatcherTest {
             loop.advance(TimeUnit.SECONDS.toNanos(1) / 2);
         }
 
-        assertThat(acks).isNotEmpty().allMatch(ack -> ack.contains("\"err_code\":10167"));
+        assertThat(acks)
+                .isNotEmpty()
+                .allMatch(ack -> ack.contains("\"err_code\":10167"))
+                .allMatch(ack -> ack.contains("NATS/1.0 429 Too Many Requests"));
     }
 
     @Test
@@ -321,7 +324,8 @@ class AppendBatcherTest {
     private final class AckReader implements Receiver {
         @Override
         public boolean deliver(Subscription subscription, Message message) {
-            acks.add(message.subject() + " " + message.payload().utf8());
+            acks.add(message.subject() + " " + message.headers().utf8()
+                    + message.payload().utf8());
             return true;
         }
     }
