@@ -55,6 +55,10 @@ func main() {
 	p.section("schedules", p.schedules)
 	p.section("batches", p.batches)
 	p.section("counting", p.counting)
+	p.section("copies", p.copies)
+	p.section("priorities", p.priorities)
+	p.section("pause and reset", p.pauseAndReset)
+	p.section("dead letters and order", p.extensions)
 	fmt.Printf("%d passed, %d failed\n", p.passed, p.failed)
 	if p.failed > 0 {
 		os.Exit(1)
