@@ -5,6 +5,7 @@ import io.tidemark.gateway.subject.InternalSubscriber;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.stream.Outbox;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -26,11 +27,8 @@ final class TokenService {
     private final SubjectRouter router;
     private final Outbox outbox;
     private final String inbox = "_INBOX.tokens." + UUID.randomUUID();
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, work -> {
-        Thread worker = new Thread(work, "account-tokens");
-        worker.setDaemon(true);
-        return worker;
-    });
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("account-tokens"));
 
     TokenService(String systemAccount, TokenRequests requests, SubjectRouter router, Outbox outbox) {
         this.systemAccount = systemAccount;

@@ -58,7 +58,7 @@ final class RatioTable {
         return text.append('\n').toString();
     }
 
-    /** Of the pairs that both have a figure for, and the other isn't zero. */
+    /** The ratios of the pairs in which both servers have a figure, and the other's isn't zero. */
     private static List<Double> ratios(Map<Integer, Double> first, Map<Integer, Double> other) {
         List<Double> ratios = new ArrayList<>();
         first.forEach((pair, value) -> {

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Who may come in: users of the configuration, or those that an operator's accounts have signed. */
+/** Decides which users may connect: those of the configuration, or those that an operator's accounts have signed. */
 final class AccessControl {
     private final PasswordChecks passwords = new PasswordChecks();
     private final @Nullable SignedAccounts signed;

@@ -1,7 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.gateway.json.Json;
-import io.tidemark.node.AccountUse.Use;
+import io.tidemark.node.AccountTraffic.Use;
 import io.tidemark.node.Monitoring.BadQueryException;
 import io.tidemark.node.Monitoring.Query;
 import io.tidemark.node.config.NodeConfig;
@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 final class AccountPages {
     private final Supplier<NodeConfig> config;
     private final NodeFacts facts;
-    private final AccountUse use;
+    private final AccountTraffic use;
 
-    AccountPages(Supplier<NodeConfig> config, NodeFacts facts, AccountUse use) {
+    AccountPages(Supplier<NodeConfig> config, NodeFacts facts, AccountTraffic use) {
         this.config = config;
         this.facts = facts;
         this.use = use;

@@ -180,11 +180,11 @@ final class DeliveredOrigin implements Origin {
         private final Deque<Arrived> arrived = new ArrayDeque<>();
         private Runnable subscription = () -> {};
         private long lastConsumer;
-        /** Of the last message that is stored. */
+        /** The origin's stream sequence of the last message that is stored. */
         private long storedStream;
 
         private long storedConsumer;
-        /** Of the flow control request that waits for an answer; empty where none does. */
+        /** The reply subject of the flow control request that waits for an answer; empty where none does. */
         private String flowReply = "";
 
         private long answeredConsumer;

@@ -121,7 +121,7 @@ final class GatewaySettings {
                 accounts(authorization));
     }
 
-    /** Who may come in as a leaf node. */
+    /** The users that may connect as leaf nodes. */
     static AuthConfig leafNodes(NodeConfig.LeafNodes leafNodes, AuthConfig others) {
         Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
         for (NodeConfig.User user : leafNodes.users()) {
@@ -158,7 +158,7 @@ final class GatewaySettings {
         return accounts;
     }
 
-    /** Those of the types named that there are here; all of them where none is named. */
+    /** The connection types that the user may use and that exist here; all of them where none is named. */
     private static Set<ConnectionType> connections(NodeConfig.User user) {
         Set<ConnectionType> types = EnumSet.allOf(ConnectionType.class);
         if (!user.connections().isEmpty()) {

@@ -43,15 +43,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What monitoring shows of streams and consumers, in the original's fields. A node shows the streams that it carries, as its
+ * What monitoring shows of streams and consumers, in nats-server's fields. A node shows the streams that it carries, as its
  * own copies are; of their consumers what their leaders say.
  */
 final class JetStreamPages {
     private static final Logger LOG = LoggerFactory.getLogger(JetStreamPages.class);
     private static final Duration LEADERS_ANSWER_WITHIN = Duration.ofSeconds(2);
-    /** Of a stream that names no limit: there is none. */
+    /** The limit of consumers of a stream that names none: no limit. */
     private static final int DEFAULT_MAX_CONSUMERS = -1;
-    /** How the original shows that an account has no reservation. */
+    /** How nats-server shows that an account has no reservation. */
     private static final long NO_RESERVATION = -1;
 
     private final NodeConfig config;

@@ -92,7 +92,10 @@ final class LeaderNews {
         known = image.streams();
     }
 
-    /** Nobody elects the only replica. {@code before} has what was told of already; null for nothing. */
+    /**
+     * Announces an elected leader, unless it is the only replica. {@code before} has what was announced already, if
+     * anything.
+     */
     private void elected(StreamAssignment stream, @Nullable StreamAssignment before) {
         GroupStatus group =
                 stream.config().replicas() > 1 ? groups.apply(stream.group()).orElse(null) : null;

@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.storage.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -94,9 +95,7 @@ final class Lifecycle {
     }
 
     private static void run(String name, Runnable action) {
-        Thread thread = new Thread(action, name);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.named(name).newThread(action).start();
     }
 
     private void end() {

@@ -13,7 +13,7 @@ import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The original's lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}.
+ * nats-server's lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}.
  *
  * <p>Written by hand, because Log4j's pattern or a {@code DateTimeFormatter} takes a tenth of the time until a node is ready.
  */

@@ -20,7 +20,7 @@ import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.filter.LevelMatchFilter;
 import org.jspecify.annotations.Nullable;
 
-/** The log's form: the original's lines, on standard error or in a file. */
+/** The log's form: nats-server's lines, on standard error or in a file. */
 final class Logs {
     /** Log4j itself holds it weakly: a collection before the first logger is made would take the configuration with it. */
     @SuppressWarnings("unused")

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.tidemark.gateway.door.Tls;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -38,11 +39,7 @@ final class Monitoring implements AutoCloseable {
     private final PageThreads pageThreads;
 
     /** They read requests, and answer {@code /healthz} themselves: whoever asks that must not wait for others' pages. */
-    private final ExecutorService threads = Executors.newFixedThreadPool(2, work -> {
-        Thread thread = new Thread(work, "monitoring");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newFixedThreadPool(2, DaemonThreads.named("monitoring"));
 
     private final HttpServer server;
 

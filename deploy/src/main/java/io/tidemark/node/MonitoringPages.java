@@ -26,7 +26,7 @@ final class MonitoringPages {
             Supplier<NodeConfig> configured,
             NodeFacts facts,
             Gateway gateway,
-            AccountUse use,
+            AccountTraffic use,
             Supplier<@Nullable Backend> backend,
             Supplier<@Nullable Monitoring> monitoring) {
         NodeConfig config = configured.get();

@@ -86,7 +86,7 @@ final class Node implements AutoCloseable {
         long began = System.nanoTime();
         greet();
         checkPorts();
-        AccountUse use = new AccountUse(gateway.sessions());
+        AccountTraffic use = new AccountTraffic(gateway.sessions());
         MonitoringPages pages = new MonitoringPages(this::config, facts, gateway, use, this::backend, () -> monitoring);
         NodeConfig.Listen monitor = config.monitor();
         if (monitor != null) {

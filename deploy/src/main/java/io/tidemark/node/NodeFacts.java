@@ -69,7 +69,7 @@ record NodeFacts(
         return String.format(Locale.ROOT, "%.2f %cB", bytes / Math.pow(1024, exponent), " KMGTPE".charAt(exponent));
     }
 
-    /** Eight characters of the hash of a name, as the original names peers. */
+    /** Eight characters of the hash of a name, as nats-server names peers. */
     static String hash(String name) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));

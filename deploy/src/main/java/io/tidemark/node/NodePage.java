@@ -20,7 +20,7 @@ final class NodePage {
     private final Gateway gateway;
     private final ClusterPages cluster;
     private final JetStreamPages jetStream;
-    private final AccountUse accounts;
+    private final AccountTraffic accounts;
     private final Supplier<@Nullable Monitoring> monitoring;
 
     /** {@code monitoring} gives null where no page is shown over HTTP. */
@@ -30,7 +30,7 @@ final class NodePage {
             Gateway gateway,
             ClusterPages cluster,
             JetStreamPages jetStream,
-            AccountUse accounts,
+            AccountTraffic accounts,
             Supplier<@Nullable Monitoring> monitoring) {
         this.config = config;
         this.facts = facts;

@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.storage.DaemonThreads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,11 +16,7 @@ final class PageThreads implements Executor, AutoCloseable {
     private static final int WAITING_MAX = 200;
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS, THREADS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(WAITING_MAX), work -> {
-                Thread thread = new Thread(work, "pages");
-                thread.setDaemon(true);
-                return thread;
-            });
+            THREADS, THREADS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("pages"));
 
     /** Throws {@link RejectedExecutionException} where too many are waiting. */
     @Override

@@ -28,6 +28,7 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.ratis.RatisConfig;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.rocks.RocksStore;
 import io.tidemark.stream.GroupRuntime;
 import io.tidemark.stream.LeaderLink;
@@ -55,9 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,9 +78,12 @@ final class StoreStack implements AutoCloseable {
     /** For what one stream asks of another. */
     private static final Duration OTHERS_DEADLINE = Duration.ofSeconds(5);
 
-    private final ScheduledExecutorService metaThread = Executors.newSingleThreadScheduledExecutor(named("meta"));
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("timer"));
-    private final ExecutorService streamThreads = Executors.newFixedThreadPool(STREAM_THREADS, named("streams"));
+    private final ScheduledExecutorService metaThread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("meta"));
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("timer"));
+    private final ExecutorService streamThreads =
+            Executors.newFixedThreadPool(STREAM_THREADS, DaemonThreads.numbered("streams"));
     private final NodeConfig config;
     private final ConfiguredAccounts accounts;
     private final StoreDirectory directory;
@@ -466,14 +468,5 @@ final class StoreStack implements AutoCloseable {
     private static long wallNanos() {
         Instant now = Instant.now();
         return now.getEpochSecond() * 1_000_000_000L + now.getNano();
-    }
-
-    private static ThreadFactory named(String name) {
-        AtomicInteger count = new AtomicInteger();
-        return work -> {
-            Thread thread = new Thread(work, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

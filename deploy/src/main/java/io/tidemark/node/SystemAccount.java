@@ -6,6 +6,7 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.session.SessionInfo;
 import io.tidemark.gateway.session.SessionListener;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.storage.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -26,14 +27,11 @@ final class SystemAccount implements SessionListener, AutoCloseable {
     private static final Duration COUNTS_EVERY = Duration.ofSeconds(30);
 
     private final PageThreads threads;
-    private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "system-events");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService ticker =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("system-events"));
     private volatile @Nullable Parts parts;
 
-    private record Parts(AccountUse use, SystemMessages messages, SystemRequests requests, SystemEvents events) {}
+    private record Parts(AccountTraffic use, SystemMessages messages, SystemRequests requests, SystemEvents events) {}
 
     /** {@code threads} build the pages that are asked for. */
     SystemAccount(PageThreads threads) {
@@ -45,7 +43,7 @@ final class SystemAccount implements SessionListener, AutoCloseable {
             NodeConfig config,
             NodeFacts facts,
             Gateway gateway,
-            AccountUse use,
+            AccountTraffic use,
             MonitoringPages pages,
             Supplier<Optional<String>> reload) {
         NodeConfig.Cluster cluster = config.cluster();

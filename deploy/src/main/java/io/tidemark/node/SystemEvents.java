@@ -11,9 +11,9 @@ import java.util.function.Function;
 /** Tells the system account of clients that come and go. Called on their event loops. */
 final class SystemEvents {
     private final SystemMessages messages;
-    private final AccountUse use;
+    private final AccountTraffic use;
 
-    SystemEvents(SystemMessages messages, AccountUse use) {
+    SystemEvents(SystemMessages messages, AccountTraffic use) {
         this.messages = messages;
         this.use = use;
     }

@@ -6,7 +6,7 @@ import io.tidemark.gateway.api.ServerIdentity;
 import io.tidemark.gateway.json.AdvisoryJson.Event;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.SystemEventJson;
-import io.tidemark.node.AccountUse.Use;
+import io.tidemark.node.AccountTraffic.Use;
 import io.tidemark.storage.Bytes;
 import java.time.Instant;
 import java.util.Map;
@@ -22,10 +22,10 @@ final class SystemMessages {
     private final ServerIdentity server;
     private final String account;
     private final boolean hasJetStream;
-    private final AccountUse use;
+    private final AccountTraffic use;
     private final AtomicLong sequence = new AtomicLong();
 
-    SystemMessages(Gateway gateway, ServerIdentity server, String account, boolean hasJetStream, AccountUse use) {
+    SystemMessages(Gateway gateway, ServerIdentity server, String account, boolean hasJetStream, AccountTraffic use) {
         this.gateway = gateway;
         this.server = server;
         this.account = account;

@@ -161,7 +161,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                 .toList();
     }
 
-    /** Those that have given something up, or are leaving a group. */
+    /** The streams that have given up subjects, or are leaving a group. */
     public Collection<StreamAssignment> unsettled() {
         return unsettled.values();
     }

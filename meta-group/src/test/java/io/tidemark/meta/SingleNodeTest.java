@@ -109,7 +109,7 @@ class SingleNodeTest {
                 .withOrigins(new StreamOrigins(null, List.of(new StreamSource(origin, 0, 0, "", List.of()))));
     }
 
-    /** As the original answers a request that its limits have no room for. */
+    /** As nats-server answers a request that its limits have no room for. */
     @Test
     void whatTheNodeHasNoRoomForIsRefused() throws Exception {
         node.close();

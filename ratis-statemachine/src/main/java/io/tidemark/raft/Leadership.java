@@ -15,7 +15,7 @@ public record Leadership(Role role, long term, @Nullable PeerId leader) {
         /** Was elected, hasn't applied its term's first entry yet. */
         ELECTED,
         FOLLOWER,
-        /** Not running: damaged, stopped or being replaced. */
+        /** The member isn't running: damaged, stopped or being replaced. */
         DOWN
     }
 

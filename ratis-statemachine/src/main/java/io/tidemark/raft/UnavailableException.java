@@ -3,7 +3,7 @@ package io.tidemark.raft;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Not now: the caller that owns the deadline may try again. */
+/** A temporary refusal: the caller that owns the deadline may try again. */
 public final class UnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.tidemark.stream;
 
-import io.tidemark.stream.leader.Advisories;
+import io.tidemark.stream.leader.AdvisorySink;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -27,7 +27,7 @@ public record GroupRuntime(
         LongSupplier epochNanos,
         LongSupplier seeds,
         Outbox outbox,
-        Advisories advisories,
+        AdvisorySink advisories,
         InactiveConsumers inactive,
         OriginStreams origins,
         StreamPost post) {

@@ -20,7 +20,7 @@ public interface OriginStreams {
          */
         CompletableFuture<Page> read(MessageSelector selector);
 
-        /** Nobody reads any more. */
+        /** Called when the origin is no longer read. */
         @Override
         default void close() {}
     }

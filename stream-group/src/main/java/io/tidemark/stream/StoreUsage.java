@@ -128,7 +128,7 @@ final class StoreUsage {
 
     /**
      * Whether the streams of this one's storage hold more than they may: what would go beyond the limit itself still goes in,
-     * as in the original. Otherwise the bytes count as offered.
+     * as in nats-server. Otherwise the bytes count as offered.
      */
     private synchronized boolean isExceeded(HostedGroup group, int stream, MessageBlock messages) {
         if (diskFull.getAsBoolean()) {

@@ -10,7 +10,7 @@ public interface Authenticator {
         return this;
     }
 
-    /** Who a client is before it says anything; empty where it must say. */
+    /** The user of a client without credentials; empty where credentials are required. */
     Optional<User> anonymous();
 
     /** What INFO says: true where credentials would make a difference. */

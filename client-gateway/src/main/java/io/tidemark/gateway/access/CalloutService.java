@@ -118,7 +118,7 @@ public final class CalloutService {
     private void describe(Json nats, Question question, String key) {
         Presented presented = question.presented();
         Credentials given = presented.credentials();
-        Peer peer = presented.peer();
+        Applicant applicant = presented.applicant();
         nats.object("server_id", json -> {
                     server.accept(json);
                     json.text("id", id.publicKey());
@@ -127,10 +127,10 @@ public final class CalloutService {
                 .text("user_nkey", key)
                 .object(
                         "client_info",
-                        json -> json.textIfAny("host", peer.address())
-                                .numberIfAny("id", peer.connectionId())
+                        json -> json.textIfAny("host", applicant.address())
+                                .numberIfAny("id", applicant.connectionId())
                                 .textIfAny("user", question.user())
-                                .textIfAny("name", peer.software().name())
+                                .textIfAny("name", applicant.software().name())
                                 .text("kind", presented.connection().kind())
                                 .textIfAny("type", presented.connection().protocol())
                                 .textIfAny("nonce", given.signature().isEmpty() ? "" : presented.nonce()))
@@ -142,15 +142,15 @@ public final class CalloutService {
                                 .textIfAny("auth_token", given.token())
                                 .textIfAny("user", given.user())
                                 .textIfAny("pass", given.password())
-                                .textIfAny("name", peer.software().name())
-                                .textIfAny("lang", peer.software().language())
-                                .textIfAny("version", peer.software().version())
-                                .number("protocol", peer.protocol()));
-        if (!peer.tlsVersion().isEmpty()) {
+                                .textIfAny("name", applicant.software().name())
+                                .textIfAny("lang", applicant.software().language())
+                                .textIfAny("version", applicant.software().version())
+                                .number("protocol", applicant.protocol()));
+        if (!applicant.tlsVersion().isEmpty()) {
             nats.object(
                     "client_tls",
-                    json -> json.text("version", peer.tlsVersion().replace("TLSv", ""))
-                            .text("cipher", peer.tlsCipher())
+                    json -> json.text("version", applicant.tlsVersion().replace("TLSv", ""))
+                            .text("cipher", applicant.tlsCipher())
                             .textListsIfAny("verified_chains", chains(presented.certificates())));
         }
         nats.text("type", "authorization_request").number("version", VERSION);

@@ -17,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
  * threads of its own, for nobody who has gone, and once for each password that was right.
  */
 public final class PasswordChecks {
-    /** Of hashes that are no longer configured. */
+    /** Bounds the remembered checks, which include those of hashes that are no longer configured. */
     private static final int MAX_KNOWN = 100_000;
 
     private final Executor threads = SlowWork.threads("passwords");

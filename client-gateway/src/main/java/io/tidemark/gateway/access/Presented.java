@@ -17,7 +17,7 @@ public record Presented(
         List<X509Certificate> certificates,
         boolean isMapped,
         ConnectionType connection,
-        Peer peer) {
+        Applicant applicant) {
     public Presented {
         certificates = List.copyOf(certificates);
     }
@@ -29,6 +29,6 @@ public record Presented(
             List<X509Certificate> certificates,
             boolean isMapped,
             ConnectionType connection) {
-        this(credentials, nonce, certificates, isMapped, connection, Peer.UNKNOWN);
+        this(credentials, nonce, certificates, isMapped, connection, Applicant.UNKNOWN);
     }
 }

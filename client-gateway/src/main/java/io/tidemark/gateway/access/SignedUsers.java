@@ -180,7 +180,7 @@ public final class SignedUsers implements Authenticator {
                 && token.permits(presented.connection())
                 && !token.isForProxies()
                 && (token.isBearer() ? !account.forbidsBearers() : hasSignedNonce(presented, jwt.subject()))
-                && token.permitsAddress(presented.peer().address())
+                && token.permitsAddress(presented.applicant().address())
                 && until.isPresent();
         return isFine ? admit(token, account, until.getAsLong()) : Verdict.VIOLATION;
     }

@@ -9,6 +9,7 @@ import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.Acks;
 import io.tidemark.stream.command.StreamRequest.FlowControl;
 import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.ShortHash;
 import io.tidemark.stream.model.WantedConsumer;
 import java.time.Duration;

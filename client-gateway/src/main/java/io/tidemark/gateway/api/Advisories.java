@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Publishes under {@code $JS.EVENT.} what happens to streams and consumers, where a subscriber or a stream takes it. Any thread. */
-public final class Advisories implements io.tidemark.stream.leader.Advisories {
+public final class Advisories implements io.tidemark.stream.leader.AdvisorySink {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
     private static final String ACK_METRIC = "$JS.EVENT.METRIC.CONSUMER.ACK.";
     static final int ID_LENGTH = 22;

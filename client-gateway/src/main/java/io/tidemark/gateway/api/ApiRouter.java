@@ -7,6 +7,7 @@ import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
+import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
 import java.util.HashMap;
 import java.util.List;

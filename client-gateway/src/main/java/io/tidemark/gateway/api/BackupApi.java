@@ -7,6 +7,7 @@ import io.tidemark.gateway.json.StreamConfigJson;
 import io.tidemark.gateway.json.StreamInfoJson;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -59,7 +60,7 @@ final class BackupApi {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                BackupApi::thread);
+                DaemonThreads.named("backup"));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }
@@ -69,12 +70,6 @@ final class BackupApi {
         synchronized (underWay) {
             return underWay.size() < MAX_UNDER_WAY && underWay.put(id, job) == null;
         }
-    }
-
-    private static Thread thread(Runnable job) {
-        Thread thread = new Thread(job, "backup");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Takes what belongs to a backup or restore that is under way. Returns false where the subject is none of theirs. */

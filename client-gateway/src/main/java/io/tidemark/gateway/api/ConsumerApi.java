@@ -21,7 +21,7 @@ import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatuses;
-import io.tidemark.stream.leader.Advisories.Subject;
+import io.tidemark.stream.leader.AdvisorySink.Subject;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfigRequest;
@@ -106,7 +106,7 @@ final class ConsumerApi {
             if (stream == null) {
                 return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
             }
-            Page<String> page = Page.of(names(stream), request.offset(), Page.NAMES);
+            ListPage<String> page = ListPage.of(names(stream), request.offset(), ListPage.NAMES);
             return call.succeeded(json -> {
                 page.write(json);
                 json.texts("consumers", page.items());
@@ -120,7 +120,7 @@ final class ConsumerApi {
             if (stream == null) {
                 return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
             }
-            Page<String> page = Page.of(names(stream), request.offset(), Page.INFOS);
+            ListPage<String> page = ListPage.of(names(stream), request.offset(), ListPage.INFOS);
             return descriptions
                     .consumers(stream.number(), page.items())
                     .thenApply(statuses -> call.success(json -> {

@@ -3,6 +3,7 @@ package io.tidemark.gateway.api;
 import io.tidemark.gateway.json.GoTime;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamResponse.Messages;
+import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.StoredMessage;
 
 /** Sends what a direct get found: raw messages, with what isn't in them as headers. */
@@ -22,7 +23,7 @@ final class DirectMessages {
     }
 
     void single(StoredMessage message, boolean withHeaders) {
-        send(withHeaders ? HeaderBlock.append(message.headers(), lines(message)) : Bytes.EMPTY, message.payload());
+        send(withHeaders ? HeaderBlock.withLines(message.headers(), lines(message)) : Bytes.EMPTY, message.payload());
     }
 
     /**
@@ -37,7 +38,7 @@ final class DirectMessages {
         for (StoredMessage message : found.messages()) {
             pending--;
             String lines = lines(message) + "Nats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + last + "\r\n";
-            send(withHeaders ? HeaderBlock.append(message.headers(), lines) : Bytes.EMPTY, message.payload());
+            send(withHeaders ? HeaderBlock.withLines(message.headers(), lines) : Bytes.EMPTY, message.payload());
             last = message.sequence();
         }
         // nats-server doesn't count what it sent without headers.

@@ -95,7 +95,7 @@ final class MessageApi {
         return Handling.HANDLED;
     }
 
-    /** What a direct get may bring at once; upstream's limit on what a client has pending. */
+    /** What a direct get may bring at once; nats-server's limit on what a client has pending. */
     private static MessageSelector bounded(MessageSelector selector) {
         return selector.maxBytes() > 0
                 ? selector

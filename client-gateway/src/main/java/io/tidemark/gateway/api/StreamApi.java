@@ -93,7 +93,7 @@ final class StreamApi {
             List<String> names = matching(call.account(), request.subject()).stream()
                     .map(stream -> stream.config().name())
                     .toList();
-            Page<String> page = Page.of(names, request.offset(), Page.NAMES);
+            ListPage<String> page = ListPage.of(names, request.offset(), ListPage.NAMES);
             return call.succeeded(json -> {
                 page.write(json);
                 writeNames(json, page.items());
@@ -103,8 +103,8 @@ final class StreamApi {
 
     CompletableFuture<ApiAnswer> list(ApiCall call) {
         return call.with(PagedRequestJson.readStreams(call.body()), request -> {
-            Page<StreamAssignment> page =
-                    Page.of(matching(call.account(), request.subject()), request.offset(), Page.INFOS);
+            ListPage<StreamAssignment> page =
+                    ListPage.of(matching(call.account(), request.subject()), request.offset(), ListPage.INFOS);
             return descriptions
                     .streams(page.items())
                     .thenApply(statuses -> call.success(json -> {
@@ -361,7 +361,7 @@ final class StreamApi {
         boolean any = status.subjectsTotal() > 0;
         json.number("total", status.subjectsTotal())
                 .number("offset", any ? offset : 0)
-                .number("limit", any ? Page.SUBJECTS : 0);
+                .number("limit", any ? ListPage.SUBJECTS : 0);
     }
 
     private long now() {

@@ -4,8 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.tidemark.gateway.access.Applicant;
 import io.tidemark.gateway.access.ConnectionType;
-import io.tidemark.gateway.access.Peer;
 import io.tidemark.gateway.access.Presented;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.gateway.wire.ConnectOptions.Credentials;
@@ -128,13 +128,13 @@ public record Door(
                     given.signature());
         }
         return new Presented(
-                all, nonce, Tls.certificates(channel), mapsToUser(), type(), peer(channel, connectionId, options));
+                all, nonce, Tls.certificates(channel), mapsToUser(), type(), applicant(channel, connectionId, options));
     }
 
-    private static Peer peer(Channel channel, long connectionId, ConnectOptions options) {
+    private static Applicant applicant(Channel channel, long connectionId, ConnectOptions options) {
         SslHandler encrypted = channel.pipeline().get(SslHandler.class);
         SSLSession session = encrypted == null ? null : encrypted.engine().getSession();
-        return new Peer(
+        return new Applicant(
                 addressOf(channel),
                 connectionId,
                 options.software(),

@@ -15,7 +15,7 @@ public final class ApiErrorJson {
         return response(type, reason, json -> {});
     }
 
-    /** A response that says no, with the fields that upstream writes behind the error. */
+    /** A response that says no, with the fields that nats-server writes behind the error. */
     public static Bytes response(String type, Rejected reason, Consumer<Json> fields) {
         return Json.object(json -> {
             json.text("type", PREFIX + type);

@@ -19,7 +19,7 @@ final class EnumNames<E extends Enum<E>> {
         this.complaint = complaint;
     }
 
-    /** With the text that most of upstream's enums have. */
+    /** With the text that most of nats-server's enums have. */
     static <E extends Enum<E>> EnumNames<E> of(Class<E> type) {
         return new EnumNames<>(type, value -> "can not unmarshal " + quote(JsonTree.textOf(value)));
     }
@@ -34,7 +34,7 @@ final class EnumNames<E extends Enum<E>> {
         return Objects.requireNonNull(names.get(constant), constant.name());
     }
 
-    /** Changes the message for values that aren't strings: for these enums upstream complains of the type first. */
+    /** Changes the message for values that aren't strings: for these enums nats-server complains of the type first. */
     EnumNames<E> ofStrings() {
         onlyStrings = true;
         return this;

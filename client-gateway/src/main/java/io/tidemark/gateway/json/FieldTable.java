@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of an API type, each named once, in upstream's order: how it is read into a draft {@code D}, and how it is
+ * The fields of an API type, each named once, in nats-server's order: how it is read into a draft {@code D}, and how it is
  * written from a value {@code V}.
  *
  * <p>Keys match exactly, else without regard to case; {@code null} leaves a field alone. Built once, then immutable.

@@ -346,7 +346,7 @@ public final class StreamConfigJson {
         private boolean allowSchedules;
         private boolean allowBatched;
         private PersistMode persistMode = PersistMode.DEFAULT;
-        /** Of the transform or republish that is being read. */
+        /** The source subject of the transform or republish that is being read. */
         private String source = "";
 
         private String destination = "";

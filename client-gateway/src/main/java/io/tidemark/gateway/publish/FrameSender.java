@@ -75,12 +75,12 @@ final class FrameSender {
         this.progressAtNanos = usedAtNanos;
     }
 
-    /** Not answered. */
+    /** The number of frames that aren't answered yet. */
     int inFlight() {
         return sent.size() + waiting.size();
     }
 
-    /** Of all frames that aren't answered. */
+    /** The size of all frames that aren't answered. */
     long heldBytes() {
         return heldBytes;
     }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Writes acknowledgements of publishes and sends them. One per event loop, owned by it. */
 public final class PubAcks {
-    /** Of a sequence. */
+    /** The most digits of a sequence. */
     private static final int MAX_DIGITS = 19;
 
     private static final Bytes OVERRUN = Bytes.utf8("NATS/1.0 429 Too Many Requests\r\n\r\n");
@@ -20,7 +20,7 @@ public final class PubAcks {
     private final SubjectRouter router;
     private final String domain;
     private final FastBatches fastBatches = new FastBatches(this);
-    /** Of the last stream that stored something: a frame's acknowledgements differ in their sequence only. */
+    /** The name of the last stream that stored something: a frame's acknowledgements differ in their sequence only. */
     private String storedIn = "";
 
     private Bytes storedHead = Bytes.EMPTY;

@@ -118,7 +118,7 @@ abstract class GrpcLine implements Line {
         return remote.getAddress() instanceof Inet6Address ? "[" + host + "]" : host;
     }
 
-    /** Of another node's call. */
+    /** The receiving end of another node's call. */
     static final class Accepted extends GrpcLine {
         private final ServerCall<Bytes, Bytes> call;
 
@@ -150,7 +150,7 @@ abstract class GrpcLine implements Line {
                     ended("the other node closed the connection");
                 }
 
-                /** Also where {@link #onMessage} threw: gRPC has logged it and closed the call. */
+                /** Ends the line, also where {@link #onMessage} threw: gRPC has logged it and closed the call. */
                 @Override
                 public void onComplete() {
                     ended("this node ended the call");
@@ -179,7 +179,7 @@ abstract class GrpcLine implements Line {
         }
     }
 
-    /** Of a call to another node. */
+    /** The calling end of a call to another node. */
     static final class Dialled extends GrpcLine {
         private final ManagedChannel channel;
         private final ClientCall<Bytes, Bytes> call;

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.route;
 
 import io.tidemark.meta.founding.Announcement;
+import io.tidemark.storage.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +23,13 @@ final class LinkKeeper implements AutoCloseable {
     /** A tick that comes so late says that this node has too little processor time: silence proves nothing then. */
     private static final long LATE_NANOS = Duration.ofMillis(1250).toNanos();
 
-    /** Of a link that was silent for so long no answer is expected: calls don't leave. */
+    /** After this much silence no answer is expected on a link, and no call is sent over it. */
     private static final long SUSPECT_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final LinkTable links;
     private final Function<String, OutboundLink> dialling;
     private final ScheduledExecutorService ticker =
-            new ScheduledThreadPoolExecutor(1, Routes::thread, new ThreadPoolExecutor.DiscardPolicy());
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("route"), new ThreadPoolExecutor.DiscardPolicy());
     private long tickedAtNanos = System.nanoTime();
     private long patientUntilNanos = tickedAtNanos;
 

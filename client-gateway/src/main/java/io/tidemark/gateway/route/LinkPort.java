@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.gateway.door.Sockets;
+import io.tidemark.storage.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ final class LinkPort implements AutoCloseable {
     private final LinkProofs proofs;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
-            Routes::thread,
+            DaemonThreads.named("route"),
             Sockets.ioHandler());
 
     private volatile @Nullable Server server;

@@ -68,12 +68,6 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         services.put(RouteService.Kind.HEARD, request -> CompletableFuture.completedFuture(Bytes.EMPTY));
     }
 
-    static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "route");
-        thread.setDaemon(true);
-        return thread;
-    }
-
     /** Asked about each node that wants a link, for a reason to refuse it. Before {@link #start()}. */
     public void admit(Function<Announcement, Optional<String>> admission) {
         judge.admission(admission);

@@ -6,7 +6,7 @@ package io.tidemark.gateway.route;
  */
 final class Silence {
     private static final int LARGE_BYTES = 1 << 20;
-    /** Of a connection with 8 Mbit/s. */
+    /** The time that a byte takes on a connection with 8 Mbit/s. */
     private static final long NANOS_PER_BYTE = 1000;
 
     /** What the system may still hold when all has left here: Linux takes up to 4 MB, gRPC one. */

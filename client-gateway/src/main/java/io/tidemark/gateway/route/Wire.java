@@ -22,10 +22,13 @@ import java.util.function.Consumer;
  * own, read where they lie in the frame; all else is a {@link RouteItem}.
  */
 final class Wire {
-    /** Of a frame; a larger one ends its link. */
+    /** The largest size of a frame; a larger one ends its link. */
     static final int MAX_FRAME_BYTES = 80 << 20;
 
-    /** Of a message, a request or an answer: less than a frame by what stands around it and may stand before it. */
+    /**
+     * The largest size of a message, a request or an answer: less than a frame by what stands around it and may stand before
+     * it.
+     */
     static final int MAX_BODY_BYTES = MAX_FRAME_BYTES - (1 << 20);
 
     private static final int ITEM = 1;

@@ -65,7 +65,7 @@ final class Admission {
         return info.with(users().isRequired(), info.maxPayload());
     }
 
-    /** Who the client is where it needn't say that: servers always do. */
+    /** The user of a client without credentials, if there is one; servers always need credentials. */
     Optional<User> anonymous() {
         return isOfLeafs() ? Optional.empty() : users().anonymous();
     }

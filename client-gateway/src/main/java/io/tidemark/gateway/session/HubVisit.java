@@ -36,7 +36,7 @@ final class HubVisit {
         return user(Subjects.ALL, Subjects.ALL);
     }
 
-    /** Of what the other side publishes, the imports come in; of what it subscribes to, the exports leave. */
+    /** The hub as a user here: it may publish the imports and subscribe to the exports. */
     private User user(Subjects imports, Subjects exports) {
         return new User(
                 "", remote.account(), rules(imports, remote.denyImports()), rules(exports, remote.denyExports()), null);

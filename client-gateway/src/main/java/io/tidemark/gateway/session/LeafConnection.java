@@ -56,7 +56,7 @@ final class LeafConnection implements Leaf, Publisher {
     /** Null where the other side has come. */
     private final @Nullable HubVisit visit;
 
-    /** Of the message that is being published. */
+    /** The trace of the message that is being published. */
     private @Nullable MessageTrace trace;
 
     private volatile @Nullable LeafGreeting greeting;
@@ -292,7 +292,7 @@ final class LeafConnection implements Leaf, Publisher {
         }
     }
 
-    /** Of what a wildcard covers, only the permitted part is delivered. */
+    /** Whether the subscription is taken. Of what a wildcard covers, only the permitted part is delivered. */
     private boolean mayListen(String subject) {
         return subject.startsWith(LOOPS)
                 || subject.indexOf('*') >= 0

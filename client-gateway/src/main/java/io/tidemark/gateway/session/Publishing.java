@@ -30,7 +30,7 @@ final class Publishing implements Publisher {
     private final GatewayLoop loop;
     private final SubjectRouter router;
 
-    /** Of the message that is being published. */
+    /** The trace of the message that is being published. */
     private @Nullable MessageTrace trace;
 
     /** {@code id} is the session's number, {@code receiver} what its subscriptions belong to. */

@@ -160,7 +160,7 @@ final class InterestTable {
         subjects.changed(theirs.subject(), "");
     }
 
-    /** Of a subscription's memory: measured with a million of them. */
+    /** Counts subscriptions and their memory, by an estimate that was measured with a million of them. */
     private void counted(String subject, int difference) {
         subscriptions.addAndGet(difference);
         memory.add(difference * (SUBSCRIPTION_BYTES + 2L * subject.length()));

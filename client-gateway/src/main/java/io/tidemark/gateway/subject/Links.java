@@ -59,7 +59,7 @@ public interface Links {
             queues = List.copyOf(queues);
         }
 
-        /** Of one of the node's own clients. */
+        /** A delivery of a message from one of the node's own clients. */
         public Delivery(String account, String to, boolean plain, List<String> queues, int hops, Message message) {
             this(account, to, plain, queues, hops, message, "");
         }

@@ -7,7 +7,7 @@ package io.tidemark.gateway.subject;
  * @param leaf the {@link Leaf#origin} that it is for; empty for this node's own clients
  */
 public record LocalInterest(String account, String subject, String queue, String leaf) {
-    /** Of clients. */
+    /** The interest of clients. */
     public LocalInterest(String account, String subject, String queue) {
         this(account, subject, queue, "");
     }

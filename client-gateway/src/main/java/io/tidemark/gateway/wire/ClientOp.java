@@ -38,6 +38,6 @@ public sealed interface ClientOp {
 
     record Pong() implements ClientOp {}
 
-    /** Not to be understood; nothing can be decoded behind it. */
+    /** Input that isn't the protocol; nothing can be decoded behind it. */
     record Malformed(ProtocolError error) implements ClientOp {}
 }

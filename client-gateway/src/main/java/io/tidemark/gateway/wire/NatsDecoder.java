@@ -50,7 +50,7 @@ public final class NatsDecoder {
 
     private @Nullable PublishLine publish;
 
-    /** Of the message that is being read from a leaf node connection. */
+    /** The queue groups of the message that is being read from a leaf node connection. */
     private List<String> queues = List.of();
 
     private byte[] frame = EMPTY;

@@ -93,7 +93,7 @@ public final class NatsHeaders {
         return rest.size() <= first + LINE_END.length ? Bytes.EMPTY : rest.toBytes();
     }
 
-    /** Of the line at {@code from}; empty where it has none. */
+    /** The header name of the line at {@code from}; empty where it has none. */
     private static String key(Bytes block, int from) {
         int end = from;
         while (end < block.size() && block.at(end) != ':' && block.at(end) != '\r') {

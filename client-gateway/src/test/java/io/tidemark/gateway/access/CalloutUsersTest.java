@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A service in the account AUTH decides about everybody but itself and the users of the account OTHER. */
 class CalloutUsersTest {
-    private static final Peer PEER = new Peer("192.0.2.1", 7, new ClientSoftware("till", "go", "1"), 1, "", "");
+    private static final Applicant APPLICANT =
+            new Applicant("192.0.2.1", 7, new ClientSoftware("till", "go", "1"), 1, "", "");
 
     private final FakeAuthService service = new FakeAuthService();
     private final SigningKey server = SigningKey.ofServer();
@@ -48,7 +49,7 @@ class CalloutUsersTest {
         Credentials credentials = new Credentials(user, password, "", "", "", "");
         return new CalloutUsers(
                         new ConfiguredUsers(config, new PasswordChecks()), callout, asked, Duration.ofSeconds(2))
-                .judge(new Presented(credentials, "", List.of(), false, ConnectionType.STANDARD, PEER))
+                .judge(new Presented(credentials, "", List.of(), false, ConnectionType.STANDARD, APPLICANT))
                 .join();
     }
 

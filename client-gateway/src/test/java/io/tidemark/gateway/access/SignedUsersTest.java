@@ -31,7 +31,7 @@ class SignedUsersTest {
     private long now;
     private Set<String> pinned = Set.of();
     private String sentinel = "";
-    private Peer peer = from("192.0.2.1");
+    private Applicant applicant = from("192.0.2.1");
 
     @BeforeEach
     void read() throws IOException {
@@ -51,7 +51,7 @@ class SignedUsersTest {
                 Set.of(token("operator")), AccountTokens.of(Map.of(token("account"), accountToken)), () -> now);
         String shown = user.isEmpty() ? "" : token(user + ".jwt");
         Credentials credentials = new Credentials("", "", "", "", shown, signature);
-        Presented presented = new Presented(credentials, token("nonce"), List.of(), false, connection, peer);
+        Presented presented = new Presented(credentials, token("nonce"), List.of(), false, connection, applicant);
         CalloutService service = new CalloutService(
                 SigningKey.ofServer(), ExchangeKey.create(), server -> {}, new FakeAuthService(), () -> now);
         return new SignedUsers(
@@ -60,8 +60,8 @@ class SignedUsersTest {
                 .join();
     }
 
-    private static Peer from(String address) {
-        return new Peer(address, 1, ConnectOptions.DEFAULT.software(), 1, "", "");
+    private static Applicant from(String address) {
+        return new Applicant(address, 1, ConnectOptions.DEFAULT.software(), 1, "", "");
     }
 
     /** The first time from the tokens' own on at which clocks in Tokyo show this. */
@@ -119,7 +119,7 @@ class SignedUsersTest {
         "'', false"
     })
     void aTokenMayHoldForSomeAddressesOnly(String address, boolean holds) {
-        peer = from(address);
+        applicant = from(address);
 
         assertThat(judge("placed") instanceof Verdict.Admitted).isEqualTo(holds);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Permissions beside the original's, which {@code permissions.txt} holds. */
+/** Permissions beside nats-server's, which {@code permissions.txt} holds. */
 class SubjectRulesTest {
     private static final Path TABLE = Path.of("src", "test", "resources", "permissions.txt");
 
@@ -42,7 +42,7 @@ class SubjectRulesTest {
     }
 
     /**
-     * The original takes the {@code >} of a subscription for a token that {@code *} covers: who may see {@code a.*} may
+     * nats-server takes the {@code >} of a subscription for a token that {@code *} covers: who may see {@code a.*} may
      * subscribe to {@code a.>} there, and hears {@code a.b.c}.
      */
     private static boolean isWiderThere(SubjectRules rules, String subject) {

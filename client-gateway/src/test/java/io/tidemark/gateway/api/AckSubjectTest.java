@@ -62,7 +62,7 @@ class AckSubjectTest {
     }
 
     @Test
-    void hashesAreUpstreams() {
+    void hashesAreNatsServers() {
         assertThat(ShortHash.of("$G")).isEqualTo(G_HASH);
         assertThat(ShortHash.of("n1")).isEqualTo("fjFyEjc1");
         assertThat(ShortHash.of("n2")).isEqualTo("44jzkV9D");

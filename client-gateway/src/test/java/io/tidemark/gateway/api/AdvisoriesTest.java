@@ -3,7 +3,7 @@ package io.tidemark.gateway.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.api.RecordingReplies.Sent;
-import io.tidemark.stream.leader.Advisories.Subject;
+import io.tidemark.stream.leader.AdvisorySink.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a session with upstream doesn't show: pulls and acks on their way, missing leaders, pages, events. */
+/** What a session with nats-server doesn't show: pulls and acks on their way, missing leaders, pages, events. */
 class ApiRequestsTest {
     private static final String EXPLICIT = "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\"}}";
 

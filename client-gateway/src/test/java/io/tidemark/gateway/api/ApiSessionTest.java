@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Replays sessions that were recorded against upstream's server: its answers must be ours. */
+/** Replays sessions that were recorded against nats-server: its answers must be ours. */
 class ApiSessionTest {
     @Test
-    void aServerWithoutAClusterAnswersAsUpstream() {
+    void aServerWithoutAClusterAnswersAsNatsServer() {
         String session = resource("standalone.txt");
 
         assertThat(replay(session, ApiFixture.standalone())).isEqualTo(session);
     }
 
     @Test
-    void aServerOfAClusterAnswersAsUpstream() {
+    void aServerOfAClusterAnswersAsNatsServer() {
         String session = resource("cluster.txt");
         ApiFixture cluster = ApiFixture.clustered();
         cluster.streams.show(FakeStreamClient.group("n3", "n1", "n2"));

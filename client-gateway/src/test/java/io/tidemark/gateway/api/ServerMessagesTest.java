@@ -10,7 +10,7 @@ import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.leader.Advisories.Subject;
+import io.tidemark.stream.leader.AdvisorySink.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -33,7 +33,7 @@ class ConsumerConfigJsonTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("creates")
-    void consumerIsJudgedAsUpstreamDoes(String config, String expected) {
+    void consumerIsJudgedAsNatsServerDoes(String config, String expected) {
         assertThat(RequestTable.outcome(create(config, STREAM, ServerLimits.NONE)))
                 .isEqualTo(expected);
     }
@@ -76,7 +76,7 @@ class ConsumerConfigJsonTest {
     }
 
     @Test
-    void whatIsLeftOutGetsUpstreamsDefaults() {
+    void whatIsLeftOutGetsNatsServersDefaults() {
         ConsumerConfig config = RequestTable.accepted(
                 create("{\"durable_name\":\"c\",\"ack_policy\":\"explicit\"}", STREAM, ServerLimits.NONE));
 
@@ -89,7 +89,7 @@ class ConsumerConfigJsonTest {
     }
 
     @Test
-    void everyFieldIsShownInUpstreamsOrder() {
+    void everyFieldIsShownInNatsServersOrder() {
         String config = "{\"durable_name\":\"zz\",\"ack_policy\":\"explicit\",\"filter_subjects\":[\"d.x\"],"
                 + "\"backoff\":[1,2],\"sample_freq\":\"30%\",\"metadata\":{\"x\":\"y\"},\"description\":\"x\","
                 + "\"opt_start_time\":\"2020-01-01T00:00:00.500+02:00\",\"deliver_policy\":\"by_start_time\","

@@ -85,7 +85,7 @@ class ResponsesTest {
     }
 
     @Test
-    void accountHashIsUpstreams() {
+    void accountHashIsNatsServers() {
         assertThat(ShortHash.of("$G")).isEqualTo("szMpdrwD");
     }
 

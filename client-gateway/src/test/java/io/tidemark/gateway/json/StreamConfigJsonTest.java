@@ -25,7 +25,7 @@ class StreamConfigJsonTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("creates")
-    void newStreamIsJudgedAsUpstreamDoes(String body, String expected) {
+    void newStreamIsJudgedAsNatsServerDoes(String body, String expected) {
         assertThat(RequestTable.outcome(create(body, ServerLimits.NONE))).isEqualTo(expected);
     }
 
@@ -37,7 +37,7 @@ class StreamConfigJsonTest {
     }
 
     @Test
-    void whatIsLeftOutGetsUpstreamsDefaultsAndIsShownInItsOrder() {
+    void whatIsLeftOutGetsNatsServersDefaultsAndIsShownInItsOrder() {
         StreamConfig config = RequestTable.accepted(create("{\"name\":\"A\"}", ServerLimits.NONE));
 
         String shown = RequestTable.text(Json.object(json -> StreamConfigJson.write(json, config)));

@@ -10,7 +10,7 @@ import java.io.IOException;
  * made costs the measured run nothing.
  */
 enum Creation implements Scenario.Work {
-    /** Of three replicas. */
+    /** Streams of three replicas. */
     STREAMS {
         @Override
         String subject(String stream, String name) {

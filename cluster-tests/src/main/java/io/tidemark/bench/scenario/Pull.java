@@ -61,7 +61,7 @@ enum Pull implements Scenario.Work {
         return figures;
     }
 
-    /** Of a new consumer of the run's stream. */
+    /** The puller of a new consumer of the run's stream. */
     Puller puller(Run run, DeliveryLedger deliveries, int messages) throws IOException {
         return puller(run, run.connect(), deliveries, messages);
     }

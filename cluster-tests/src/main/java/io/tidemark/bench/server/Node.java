@@ -46,7 +46,7 @@ public final class Node {
         return directory;
     }
 
-    /** Of clients. */
+    /** The port for clients. */
     public int port() {
         return port;
     }

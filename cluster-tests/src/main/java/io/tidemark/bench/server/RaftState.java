@@ -19,7 +19,7 @@ public record RaftState(long entries, long terms) {
     private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
     private static final int TIMEOUT_MILLIS = 5000;
 
-    /** Of the nodes that run; zeros where there are no groups. */
+    /** The state of the nodes that run; zeros where there are no groups. */
     public static RaftState of(Cluster cluster) {
         RaftState furthest = new RaftState(0, 0);
         for (Node node : cluster.nodes()) {

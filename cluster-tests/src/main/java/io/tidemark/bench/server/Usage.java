@@ -32,7 +32,7 @@ public record Usage(double cpuSeconds, long residentBytes, long threads) {
                 line(process.resolve("status"), "Threads:"));
     }
 
-    /** Of this process. */
+    /** The usage of this process. */
     public static Usage own() throws IOException {
         return of(ProcessHandle.current().pid());
     }

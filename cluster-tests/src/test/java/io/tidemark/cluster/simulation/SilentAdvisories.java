@@ -1,9 +1,9 @@
 package io.tidemark.cluster.simulation;
 
-import io.tidemark.stream.leader.Advisories;
+import io.tidemark.stream.leader.AdvisorySink;
 
 /** Nobody listens to advisories here. */
-final class SilentAdvisories implements Advisories {
+final class SilentAdvisories implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {}
 

@@ -16,7 +16,7 @@ public final class ConfigException extends RuntimeException {
     }
 
     /**
-     * A file can't be opened, in the original's words.
+     * A file can't be opened, in nats-server's words.
      *
      * @param beginning of the message, before {@code open PATH: why}
      */

@@ -9,7 +9,7 @@ sealed interface ConfigValue {
      * Where a key or a value stands.
      *
      * @param line counted from 1; 0 for what isn't in a file, such as a flag
-     * @param column counted from 0 on line 1, from 1 on later lines, as the original does
+     * @param column counted from 0 on line 1, from 1 on later lines, as nats-server does
      */
     record Place(String file, int line, int column) {
         @Override

@@ -133,7 +133,7 @@ public record NodeConfig(
             @Nullable Path pid,
             @Nullable Path portsDirectory) {}
 
-    /** Limits of client connections; sizes in bytes, -1 or 0 means unlimited where the original has it so. */
+    /** Limits of client connections; sizes in bytes, -1 or 0 means unlimited where nats-server has it so. */
     public record Limits(
             int maxControlLine,
             int maxPayload,
@@ -173,7 +173,7 @@ public record NodeConfig(
             accounts = List.copyOf(accounts);
         }
 
-        /** Those that may have streams; the one without a name of its own where none is configured. */
+        /** The accounts that may have streams; the global one where none is configured. */
         public List<Account> jetStreamAccounts() {
             return hasOnlyDefaultAccount()
                     ? List.of(new Account("$G", true, AccountCaps.UNLIMITED, ClientLimits.NONE))
@@ -296,7 +296,7 @@ public record NodeConfig(
      * @param maxMemory bytes for memory streams, -1 where not configured
      * @param maxFile bytes for file streams, -1 where not configured
      * @param domain its name; empty for none
-     * @param temporaryStore true where the directory is the default one of the original
+     * @param temporaryStore true where the directory is the default one of nats-server
      * @param tags of this node, by which streams are placed; in small letters
      * @param uniqueTag what a tag begins with that no two replicas of a stream have in common; empty for none
      */
@@ -362,7 +362,7 @@ public record NodeConfig(
 
     /** What holds where nothing is said. */
     public enum Defaults {
-        /** As the original: the store is off. */
+        /** As nats-server: the store is off. */
         ORIGINAL,
         /** The store is on, in {@code tidemark-data} below the working directory. */
         STORE

@@ -104,7 +104,7 @@ final class NodeConfigReader {
                 warnings);
     }
 
-    /** Zero means the default, as with the original; a payload without a limit of its own has that of what may wait. */
+    /** Zero means the default, as with nats-server; a payload without a limit of its own has that of what may wait. */
     private NodeConfig.Limits limits() {
         long maxPending = draft.maxPending > 0 ? draft.maxPending : Draft.MAX_PENDING;
         long maxPayload = draft.maxPayload < 0 ? Math.min(maxPending, Draft.MAX_PENDING) : draft.maxPayload;

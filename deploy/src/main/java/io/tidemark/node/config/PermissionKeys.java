@@ -77,7 +77,7 @@ final class PermissionKeys {
         return new SubjectPermission(draft.allow, draft.deny);
     }
 
-    /** An empty list allows everything, as with the original. */
+    /** An empty list allows everything, as with nats-server. */
     private static @Nullable List<String> allowed(Cell cell) {
         List<String> subjects = list(cell);
         return subjects.isEmpty() ? null : subjects;

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Which parts of a configuration don't fit together. Those of {@link #start} the original makes at start only. */
+/** Which parts of a configuration don't fit together. Those of {@link #start} nats-server makes at start only. */
 final class StartChecks {
     private StartChecks() {}
 

@@ -186,7 +186,7 @@ public sealed interface MetaCommand extends Command {
             CREATE_OR_UPDATE,
             CREATE,
             UPDATE,
-            /** Of the config only the pause counts; the others leave a consumer's pause as it is. */
+            /** Takes only the pause from the config; the other actions leave a consumer's pause as it is. */
             PAUSE
         }
     }

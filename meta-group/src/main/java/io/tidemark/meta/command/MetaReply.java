@@ -5,7 +5,7 @@ import io.tidemark.stream.model.Rejected;
 
 /** What a meta command answers. */
 public sealed interface MetaReply {
-    /** Of the image that shows the change; 0 where nothing was changed. */
+    /** The revision of the image that shows the change; 0 where nothing was changed. */
     long revision();
 
     default boolean isRefusedWith(JetStreamApiError error) {

@@ -68,7 +68,7 @@ final class Suitability {
                 .allMatch(peer -> take(Objects.requireNonNull(image.nodes().get(peer.node()))));
     }
 
-    /** Why there are too few nodes, in the words of the original. */
+    /** Why there are too few nodes, in the words of nats-server. */
     String reasons() {
         Set<String> missing = new TreeSet<>();
         Set<String> excluded = new TreeSet<>();

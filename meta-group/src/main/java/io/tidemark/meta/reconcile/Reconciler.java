@@ -140,7 +140,7 @@ public final class Reconciler {
         return led;
     }
 
-    /** Only of groups whose stream has just left another one: nobody asks for the rest. */
+    /** The groups led here in which all members have begun, among those whose stream has just left another group. */
     private Set<GroupId> whole() {
         Set<GroupId> whole = new HashSet<>();
         for (StreamAssignment stream : meta.image().streams().unsettled()) {
@@ -240,7 +240,7 @@ public final class Reconciler {
         }
     }
 
-    /** Once: it is committed then, whoever leads the former group next. */
+    /** Has the former group let go of the stream, once: the entry is committed then, whoever leads that group next. */
     private void release(Step.Release release) {
         released.removeIf(id -> meta.image().stream(id)
                 .filter(stream -> stream.replicas().former() != null)

@@ -158,7 +158,7 @@ final class Change {
         put(new Tombstone(id, stream.number(), group, held, remaining, members));
     }
 
-    /** Who may have something of the group that the stream came from, where that has no streams left to say so. */
+    /** The peers that may hold data of the stream's former group, where that has no streams left to name them. */
     private Collection<PeerId> mayHold(Replicas own) {
         Set<PeerId> holders = new TreeSet<>(own.holders());
         for (PeerId founder : own.founders()) {

@@ -15,6 +15,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.View;
@@ -58,13 +59,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         this.spec = spec;
         this.store = store.open(spec.id().toString());
         this.clockNanos = clockNanos;
-        applier = manual
-                ? null
-                : Executors.newSingleThreadExecutor(task -> {
-                    Thread thread = new Thread(task, "apply-" + spec.name());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        applier = manual ? null : Executors.newSingleThreadExecutor(DaemonThreads.named("apply-" + spec.name()));
     }
 
     /** Leads at once and applies on a thread of its own. */

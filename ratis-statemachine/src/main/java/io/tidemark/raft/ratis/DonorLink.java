@@ -62,7 +62,7 @@ final class DonorLink implements AutoCloseable {
                 .setTransfer(ThreadLocalRandom.current().nextLong());
     }
 
-    /** Of all answers. */
+    /** The total size of all answers. */
     long receivedBytes() {
         return receivedBytes;
     }

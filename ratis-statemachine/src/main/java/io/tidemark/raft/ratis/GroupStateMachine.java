@@ -83,7 +83,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     /** The one that writes the log; null before it has written anything. */
     private volatile @Nullable Thread logThread;
 
-    /** Of the last configuration entry; used by the thread that applies. */
+    /** The term of the last configuration entry; used by the thread that applies. */
     private long configurationTerm = -1;
 
     GroupStateMachine(GroupSpec<C, R, E> spec, GroupStore store, Events events) {

@@ -21,7 +21,7 @@ final class LogMemory {
     private static final Logger LOG = LoggerFactory.getLogger(LogMemory.class);
     private static final long IDLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Of the heap. */
+    /** The logs' entries in memory may take the heap's size divided by this. */
     private static final int SHARE = 8;
 
     /** One log's, and since when it has had no new entry. */

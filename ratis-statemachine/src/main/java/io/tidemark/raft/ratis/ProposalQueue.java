@@ -35,7 +35,7 @@ final class ProposalQueue<C extends Command, R> {
 
     static final int COMMAND_BYTES_MAX = RatisSettings.ENTRY_BYTES_MAX - (32 << 10);
 
-    /** Of one group. */
+    /** The most entries that one group has proposed and not applied yet. */
     static final int ENTRIES_IN_FLIGHT_MAX = 4;
 
     private static final int ENTRY_BYTES_AIM = 256 << 10;

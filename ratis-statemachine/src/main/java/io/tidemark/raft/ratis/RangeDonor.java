@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
 
-    /** Of the rows that one digest stands for, where they are that small. */
+    /** The total size of the rows that one digest stands for, where they are that small. */
     private static final int DIGESTED_BYTES = 32 << 10;
 
     /** What is read for one answer: some tenths of a second. */

@@ -83,7 +83,7 @@ final class RatisGroup<C extends Command, R, E>
     /** What the listener was told last; guarded by the machine's lock. */
     private Leadership told = new Leadership(Role.FOLLOWER, -1, null);
 
-    /** Of this member's last entry; used by the queue's one builder of entries. */
+    /** The timestamp of this member's last entry; used by the queue's one builder of entries. */
     private long lastStampNanos;
 
     RatisGroup(GroupSpec<C, R, E> spec, RatisHost host, GroupStore store) {

@@ -15,6 +15,7 @@ import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.raft.ratis.transport.TransportConfig;
 import io.tidemark.raft.ratis.transport.VoteKeeper;
 import io.tidemark.storage.CorruptException;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.Store;
@@ -37,10 +38,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
@@ -97,11 +96,13 @@ public final class RatisHost implements GroupHost {
     /** Groups whose content may be newer than what the store holds durably. */
     private final Set<GroupId> opened = ConcurrentHashMap.newKeySet();
 
-    private final ExecutorService quick = Executors.newFixedThreadPool(QUICK_THREADS, daemons("raft-quick"));
-    private final ExecutorService slow = Executors.newCachedThreadPool(daemons("raft-slow"));
+    private final ExecutorService quick =
+            Executors.newFixedThreadPool(QUICK_THREADS, DaemonThreads.numbered("raft-quick"));
+    private final ExecutorService slow = Executors.newCachedThreadPool(DaemonThreads.numbered("raft-slow"));
 
     /** Two threads: one may wait for the disk while the other one watches it. */
-    private final ScheduledExecutorService upkeep = Executors.newScheduledThreadPool(2, daemons("raft-upkeep"));
+    private final ScheduledExecutorService upkeep =
+            Executors.newScheduledThreadPool(2, DaemonThreads.numbered("raft-upkeep"));
 
     private final GroupTasks tasks = new GroupTasks(slow);
     private final RaftServer server;
@@ -535,14 +536,5 @@ public final class RatisHost implements GroupHost {
 
     long wallClockNanos() {
         return wallClockNanos.getAsLong();
-    }
-
-    private static ThreadFactory daemons(String name) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

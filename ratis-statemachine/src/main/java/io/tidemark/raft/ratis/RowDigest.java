@@ -38,7 +38,7 @@ final class RowDigest {
         return bytes;
     }
 
-    /** Of the rows added since the last one. */
+    /** The digest of the rows added since the last one. */
     ByteString sum() {
         bytes = 0;
         return ByteString.copyFrom(digest.digest(), 0, SUM_BYTES);

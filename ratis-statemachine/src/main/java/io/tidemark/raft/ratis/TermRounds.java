@@ -29,7 +29,7 @@ public final class TermRounds {
 
         Leadership leadership();
 
-        /** Of the latest configuration: one set, or two while it's being changed. */
+        /** The voters of the latest configuration: one set, or two while it's being changed. */
         List<Set<PeerId>> voters();
 
         View view();

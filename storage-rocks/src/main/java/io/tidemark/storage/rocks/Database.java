@@ -250,7 +250,7 @@ final class Database {
         });
     }
 
-    /** Of one who reads: a write that fails for corruption elsewhere says nothing about what is written to. */
+    /** The exception for a failed read. A write that fails for corruption elsewhere says nothing about its own range. */
     static StorageException readFailure(String what, RocksDBException e) {
         Status status = e.getStatus();
         Status.Code code = status == null ? Status.Code.Undefined : status.getCode();

@@ -57,7 +57,7 @@ final class LiveRange implements GroupStore {
         write(batch, false);
     }
 
-    /** For who makes changes that views don't show yet. */
+    /** Writes changes that views don't show yet. */
     void amend(WriteBatch batch) {
         write(batch, true);
     }

@@ -1,6 +1,7 @@
 package io.tidemark.storage.rocks;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.Deletions.Span;
@@ -36,11 +37,8 @@ final class Reclaimer implements AutoCloseable {
     private static final long LOOK_MILLIS = 15_000;
 
     private final Database database;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "store-reclaim");
-        made.setDaemon(true);
-        return made;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("store-reclaim"));
     private final CompactRangeOptions deleted = options(BottommostLevelCompaction.kIfHaveCompactionFilter);
     private final CompactRangeOptions whole = options(BottommostLevelCompaction.kForce);
     private final AtomicBoolean closed = new AtomicBoolean();

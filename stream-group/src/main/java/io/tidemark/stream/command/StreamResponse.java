@@ -23,7 +23,7 @@ public sealed interface StreamResponse {
 
     record Refused(Rejected reason) implements StreamResponse {}
 
-    /** Not now. {@code leader} is the one to ask instead, where known. */
+    /** A temporary refusal. {@code leader} is the node to ask instead, where known. */
     record NotNow(
             UnavailableException.Reason reason,
             String detail,
@@ -47,7 +47,7 @@ public sealed interface StreamResponse {
             GroupStatus group,
             List<OriginStatus> origins)
             implements StreamResponse {
-        /** Of a stream that copies no other. */
+        /** The status of a stream that copies no other. */
         public StreamStatus(
                 StreamConfig config,
                 long createdAtNanos,

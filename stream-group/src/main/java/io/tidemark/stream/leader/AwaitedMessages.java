@@ -76,7 +76,7 @@ final class AwaitedMessages {
         return waits.isEmpty() ? Long.MAX_VALUE : waits.iterator().next().deadlineNanos;
     }
 
-    /** Who looks now finds the next leader. */
+    /** Wakes all waiting readers, which then look for the next leader. */
     void stop() {
         List.copyOf(waits).forEach(wait -> end(wait, OptionalLong.empty()));
     }

@@ -41,7 +41,7 @@ abstract class ConsumerService {
 
     @Nullable
     PushTarget push;
-    /** Of the last delivery that was given to somebody, or is on its way there through the log. */
+    /** The consumer sequence of the last delivery that was given to somebody, or is on its way there through the log. */
     long consumerSequence;
     /** Nothing above it was given to anybody. */
     long deliveredStream;

@@ -12,7 +12,7 @@ record LeaderScope(
         String account,
         StreamConfig config,
         Outbox outbox,
-        Advisories advisories,
+        AdvisorySink advisories,
         HeldBlocks blocks,
         SplittableRandom random,
         LongSupplier epochNanos) {
@@ -26,7 +26,7 @@ record LeaderScope(
     }
 
     /** What an advisory about the consumer names. */
-    Advisories.Subject about(ConsumerConfig consumer) {
-        return new Advisories.Subject(account, config.name(), consumer.name());
+    AdvisorySink.Subject about(ConsumerConfig consumer) {
+        return new AdvisorySink.Subject(account, config.name(), consumer.name());
     }
 }

@@ -145,7 +145,7 @@ final class PendingMessages {
         }
     }
 
-    /** Those of settled messages included, of which there are never more than live ones by far. */
+    /** The number of timers, with those of settled messages, which never outnumber the live ones by far. */
     int timerCount() {
         return timers.size();
     }

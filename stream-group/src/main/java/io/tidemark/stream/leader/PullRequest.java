@@ -15,7 +15,7 @@ final class PullRequest {
     /** It asked for one message by asking for no number. */
     final boolean isUncounted;
 
-    /** Of its client, which may get it with a message of this request; empty where it has none. */
+    /** The pin id of its client, which may get it with a message of this request; empty where it has none. */
     String pinId;
 
     int messagesLeft;

@@ -20,7 +20,10 @@ final class PushTarget {
 
     boolean isActive;
     long lastSentAtNanos;
-    /** Of the flow control request that waits for its answer; empty where there is none. Heartbeats repeat it. */
+    /**
+     * The reply subject of the flow control request that waits for its answer; empty where there is none. Heartbeats repeat
+     * it.
+     */
     String flowReply = "";
 
     private long windowBytes = FIRST_WINDOW_BYTES;

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * leader expected, its picture is built again from the replicated state.
  */
 final class RecordedConsumer extends ConsumerService {
-    /** Of one message: a larger one costs more than the entry that it would save, and is kept in memory meanwhile. */
+    /**
+     * The largest message that is prepared: a larger one costs more than the entry that it would save, and is kept in memory
+     * meanwhile.
+     */
     private static final long MAX_PREPARED_BYTES = 16 << 10;
 
     /** How far ahead of a busy subject others are looked for. */

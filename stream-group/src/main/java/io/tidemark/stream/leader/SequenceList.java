@@ -16,7 +16,7 @@ final class SequenceList {
         this.sequences = sequences;
     }
 
-    /** Those from a sequence on. */
+    /** The list of the sequences at or above {@code from}. */
     static SequenceList of(List<Long> ascending, long from) {
         return new SequenceList(ascending.stream()
                 .mapToLong(Long::longValue)
@@ -51,7 +51,7 @@ final class SequenceList {
         gone.set(from, Math.max(from, to));
     }
 
-    /** Of the first one at or above the sequence. */
+    /** The index of the first one at or above the sequence. */
     private int indexOf(long sequence) {
         int index = Arrays.binarySearch(sequences, sequence);
         return index >= 0 ? index : -index - 1;

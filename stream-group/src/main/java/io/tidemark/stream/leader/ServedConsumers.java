@@ -31,7 +31,7 @@ final class ServedConsumers {
     private final PriorityQueue<Deadline> deadlines = new PriorityQueue<>(Comparator.comparingLong(Deadline::atNanos));
     /** By the messages that they wait for. */
     private final SequenceHolders<ConsumerService> waiting = new SequenceHolders<>();
-    /** Those that have to know of every removal; the others look when they count. */
+    /** The consumers that have to know of every removal; the others look when they count. */
     private final LinkedHashSet<ConsumerService> attentive = new LinkedHashSet<>();
 
     private record Deadline(long atNanos, ConsumerService consumer) {}
@@ -44,7 +44,7 @@ final class ServedConsumers {
         return byId.values();
     }
 
-    /** Those with acks that the log doesn't have are among them. */
+    /** The consumers that have to know of every removal, among them all with acks that the log doesn't have yet. */
     Collection<ConsumerService> attentive() {
         return attentive;
     }

@@ -106,7 +106,7 @@ public final class StreamLeader {
      */
     public record Ports(
             Outbox outbox,
-            Advisories advisories,
+            AdvisorySink advisories,
             LongSupplier nowNanos,
             LongSupplier epochNanos,
             InterestWatch watch,

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * the level that the asset needs is stored, the server's own version and level are only shown.
  */
 public final class ApiLevel {
-    /** The upstream version whose API is offered: clients choose their features by it. */
+    /** The version of nats-server whose API is offered: clients choose their features by it. */
     public static final String SERVER_VERSION = "2.15.1";
 
     public static final int SERVER_LEVEL = 5;

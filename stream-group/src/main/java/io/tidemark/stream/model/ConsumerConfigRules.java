@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What a consumer's config may be: upstream's defaults, checks and texts, in upstream's order. Pure functions. */
+/** What a consumer's config may be: nats-server's defaults, checks and texts, in nats-server's order. Pure functions. */
 public final class ConsumerConfigRules {
     private static final int MAX_DESCRIPTION_SIZE = 4096;
     private static final int MAX_METADATA_SIZE = 131072;
@@ -424,7 +424,7 @@ public final class ConsumerConfigRules {
                         .or(() -> setIf(hasTime, "by start sequence", "time"));
             case BY_START_TIME ->
                 notSetIf(!hasTime, "by start time", "start time")
-                        // Upstream's text says "start" twice here.
+                        // nats-server's text says "start" twice here.
                         .or(() -> setIf(hasSequence, "by start time", "start sequence"));
         };
     }
@@ -456,7 +456,7 @@ public final class ConsumerConfigRules {
             return Optional.of(JetStreamApiError.CONSUMER_INVALID_SAMPLING.with(
                     "strconv.Atoi: parsing \"" + number + "\": invalid syntax"));
         }
-        // Upstream prints the absent parse error of a negative number.
+        // nats-server prints the absent parse error of a negative number.
         return refuseIf(
                 number.startsWith("-") && !number.matches("-0+"),
                 JetStreamApiError.CONSUMER_INVALID_SAMPLING.with("<nil>"));

@@ -28,13 +28,18 @@ public final class HeaderBlock {
 
     /** The block with one header more. */
     public static Bytes with(Bytes block, String name, String value) {
-        BytesWriter writer = new BytesWriter(block.size() + name.length() + value.length() + 16);
+        return withLines(block, name + ": " + value + END);
+    }
+
+    /** The block with more lines behind its own, each of which is ended by CRLF. */
+    public static Bytes withLines(Bytes block, String lines) {
+        BytesWriter writer = new BytesWriter(block.size() + lines.length() + 16);
         if (block.isEmpty()) {
             writer.utf8(VERSION);
         } else {
             writer.bytes(block.slice(0, block.size() - END.length()));
         }
-        return writer.utf8(name + ": " + value + END + END).toBytes();
+        return writer.utf8(lines + END).toBytes();
     }
 
     /** The block with this value in the place of the header's first one. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a stream's config may be: upstream's defaults, checks and texts, in upstream's order. Pure functions.
+ * What a stream's config may be: nats-server's defaults, checks and texts, in nats-server's order. Pure functions.
  *
  * <p>What needs to know of other streams (their names and subjects, an account's number of streams) is asked by the
  * meta group, with {@link #overlaps}.

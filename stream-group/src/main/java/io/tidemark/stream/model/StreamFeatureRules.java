@@ -11,7 +11,7 @@ import io.tidemark.stream.model.StreamFeatures.Republish;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@link StreamFeatures} ask of the rest of a config: upstream's checks and texts. Pure functions. */
+/** What {@link StreamFeatures} ask of the rest of a config: nats-server's checks and texts. Pure functions. */
 final class StreamFeatureRules {
     private static final long MIN_MARKER_TTL_NANOS = 1_000_000_000L;
 

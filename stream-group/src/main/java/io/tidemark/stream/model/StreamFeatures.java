@@ -24,7 +24,7 @@ public record StreamFeatures(
     public static final StreamFeatures NONE =
             new StreamFeatures(0, null, null, false, false, false, PersistMode.DEFAULT);
 
-    /** When upstream writes a message. Here it is on the disks of a majority before it is acknowledged, in both modes. */
+    /** When nats-server writes a message. Here it is on the disks of a majority before it is acknowledged, in both modes. */
     public enum PersistMode {
         DEFAULT,
         ASYNC

@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link StreamOrigins} ask of the rest of a config: upstream's checks and texts. Pure functions. */
+/** What {@link StreamOrigins} ask of the rest of a config: nats-server's checks and texts. Pure functions. */
 public final class StreamOriginRules {
     /** A stream that is being restored has a subject that begins like this, and no other one. */
     public static final String HOLDING_SUBJECTS = "_RESTORE.";
@@ -211,7 +211,7 @@ public final class StreamOriginRules {
     }
 
     /**
-     * Refuses a stream whose messages would come back to it through others. As upstream, it lets pass a way whose last part
+     * Refuses a stream whose messages would come back to it through others. As nats-server, it lets pass a way whose last part
      * has a filter.
      *
      * @param find the account's stream of a name; null where there is none

@@ -25,7 +25,7 @@ public record StreamSource(
         transforms = List.copyOf(transforms);
     }
 
-    /** Of the same account. */
+    /** A source of the same account. */
     public StreamSource(
             String name,
             long startSequence,

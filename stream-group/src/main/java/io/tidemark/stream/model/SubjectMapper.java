@@ -37,7 +37,7 @@ public final class SubjectMapper {
         String of(String[] tokens, IntUnaryOperator random);
     }
 
-    /** What is wrong with a destination, as upstream says it. */
+    /** What is wrong with a destination, as nats-server says it. */
     private static final class Problem extends Exception {
         private Problem(String text) {
             super(text, null, false, false);
@@ -238,7 +238,7 @@ public final class SubjectMapper {
         }
     }
 
-    /** Which token the source's wildcard of this number is. Upstream takes the first token for numbers below 1. */
+    /** Which token the source's wildcard of this number is. nats-server takes the first token for numbers below 1. */
     private static int place(String argument, int[] wildcards, String token) throws Problem {
         int number = number(argument, token);
         if (wildcards.length == 0) {

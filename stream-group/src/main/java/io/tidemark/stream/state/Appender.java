@@ -249,7 +249,7 @@ final class Appender {
         return false;
     }
 
-    /** Of what was judged elsewhere, only ids and times to live mean something here. */
+    /** The headers of a message that was judged elsewhere: only ids and times to live mean something here. */
     private PublishHeaders placedHeaders(MessageBlock.Walk walk) {
         if (!config.permissions().allowMessageTtl() && config.duplicateWindowNanos() == 0) {
             return PublishHeaders.NONE;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockLog {
     private static final int KEPT_BLOCKS = 8;
-    /** Of their arrays.  */
+    /** The most memory that the arrays of the kept blocks take. */
     private static final long MAX_KEPT_BYTES = 512 << 10;
 
     private static final int KEPT_INFOS = 512;
@@ -50,7 +50,7 @@ final class BlockLog {
         this.read = read;
     }
 
-    /** Of one through which every change goes. */
+    /** The log for the stream's state machine, through which every change goes. */
     static BlockLog owning(int stream, Totals totals) {
         return new BlockLog(stream, totals, new TreeMap<>(), ReadBlocks.NONE);
     }

@@ -14,7 +14,7 @@ import io.tidemark.storage.Table;
  *   1, id size (1), id, 0                                     definition: revision, created, last in snapshot, config
  *   1, id size (1), id, 1                                     position: delivered, floor, inactive, changed at
  *   1, id size (1), id, 2, first stream sequence (8)          a page of pending messages: {@link PendingPages}
- *   2, id size (1), id, stream sequence (8)                   -: see {@link GivenUp}
+ *   2, id size (1), id, stream sequence (8)                   -: see {@link GivenUpMessages}
  * </pre>
  *
  * Values begin with a version byte; numbers are varints.

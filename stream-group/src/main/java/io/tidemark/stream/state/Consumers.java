@@ -42,12 +42,12 @@ final class Consumers {
     /** The consumer that needed the last message that was asked for: mostly it needs the next one, too. */
     private @Nullable ConsumerState lastNeeder;
 
-    final GivenUp givenUp;
+    final GivenUpMessages givenUp;
     private long revision;
 
     Consumers(int stream) {
         this.stream = stream;
-        givenUp = new GivenUp(stream);
+        givenUp = new GivenUpMessages(stream);
     }
 
     /** Rebuilds the caches. */

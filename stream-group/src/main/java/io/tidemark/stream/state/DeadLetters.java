@@ -135,7 +135,10 @@ public final class DeadLetters {
         return new Waiting(reader.i64(), reader.i64(), reader.i64());
     }
 
-    /** Also where none is left: the next one needn't be looked for among those that have gone. */
+    /**
+     * Stores which letters wait for the target, also where none is left: the next one needn't be looked for among those that
+     * have gone.
+     */
     private static void write(WriteBatch batch, int stream, String target, Waiting waiting) {
         batch.put(
                 StreamTables.DEAD_LETTERS,

@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a stream takes what somebody publishes. Changes nothing. The order of the checks is upstream's, with duplicates
+ * Whether a stream takes what somebody publishes. Changes nothing. The order of the checks is nats-server's, with duplicates
  * first as in its clusters. Hot path.
  */
 final class Judge {

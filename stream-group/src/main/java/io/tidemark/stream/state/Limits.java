@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Limits {
     private Limits() {}
 
-    /** What a message counts for the stream's bytes: upstream's formulas. */
+    /** What a message counts for the stream's bytes: nats-server's formulas. */
     public static long messageBytes(Storage storage, int subjectSize, int headerSize, int payloadSize) {
         if (storage == Storage.MEMORY) {
             return subjectSize + headerSize + payloadSize + 16L;

@@ -37,7 +37,7 @@ final class Overlay {
         final Bytes subject;
         /** Whether what is published to it is stored: interest streams keep only what somebody wants. */
         final boolean wanted;
-        /** Of what is written; the index's own, hands off. */
+        /** The subject's summary as it is stored. It belongs to the index and must not be changed. */
         final @Nullable SubjectSummary written;
         /** Positions of its messages in the block that will be written. */
         final BitSet offsets = new BitSet();
@@ -105,7 +105,7 @@ final class Overlay {
         return content.totals.bytes + bytes;
     }
 
-    /** Of the last message stored; empty where it had none. */
+    /** The id of the last message stored; empty where it had none. */
     Bytes lastMessageId() {
         return lastMessageId == null ? content.totals.lastMessageId : lastMessageId;
     }

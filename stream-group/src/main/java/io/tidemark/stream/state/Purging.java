@@ -73,7 +73,7 @@ final class Purging {
         return new Purge(purge.filter(), end, keep, purge.inSteps(), fromSubject);
     }
 
-    /** Of all subjects. */
+    /** Purges all subjects below {@code end}. */
     private Purged below(Purge purge, long end) {
         if (end <= content.totals.firstSequence) {
             return done(0);

@@ -204,7 +204,7 @@ final class ReplicatedStream {
         return reply(refused);
     }
 
-    /** Of a message that was taken from another stream: where it stood there. */
+    /** The sequence that a copied message had in its origin. */
     private static long sequenceThere(MessageBlock messages, int index) {
         String mark = HeaderBlock.value(messages.walkTo(index).headers(), OriginMark.HEADER);
         return OriginMark.parse(String.valueOf(mark)).orElseThrow().sequence();

@@ -34,7 +34,7 @@ public final class StreamReader {
 
     private static final int NEAREST = 16;
 
-    /** Of an average message: larger ones cost more to read than their subjects do. */
+    /** Near messages are read only up to this average size: larger ones cost more to read than their subjects do. */
     private static final int MAX_NEAR_BYTES = 4096;
 
     private final Reads reads;
@@ -59,7 +59,7 @@ public final class StreamReader {
         return configured == null ? null : configured.config();
     }
 
-    /** Of its messages, as {@link #state} says. */
+    /** The size of the stream's messages, as {@link #state} says. */
     public long bytes() {
         return totals().bytes;
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamStateMachine implements ReplicatedStateMachine<StreamEntry, StreamReply, StreamEffect> {
     private static final int MAX_REMOVED = 10_000;
 
-    /** Of the heap, for the caches of one group: an eighth of it for the sixteen groups that a node usually has. */
+    /** One group's caches may take the heap's size divided by this: an eighth of it for the usual sixteen groups. */
     private static final int HEAP_SHARE = 128;
 
     private final OpenStreams streams;

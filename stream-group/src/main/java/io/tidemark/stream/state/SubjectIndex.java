@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class SubjectIndex {
     private static final int KEPT_SUMMARIES = 100_000;
 
-    /** Of a summary in memory, with a subject of a usual length. */
+    /** The size of a summary in memory, with a subject of a usual length. */
     private static final long SUMMARY_BYTES = 250;
 
     private final int stream;

@@ -18,7 +18,7 @@ public final class LeaderFixtures {
         return TestConfigs.pull(name).build();
     }
 
-    public static Advisories silentAdvisories() {
+    public static AdvisorySink silentAdvisories() {
         return new RecordingAdvisories(Collections.synchronizedList(new ArrayList<>()));
     }
 }

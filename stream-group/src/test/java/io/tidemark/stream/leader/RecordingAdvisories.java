@@ -2,8 +2,8 @@ package io.tidemark.stream.leader;
 
 import java.util.List;
 
-/** Advisories as lines. */
-record RecordingAdvisories(List<String> lines) implements Advisories {
+/** AdvisorySink as lines. */
+record RecordingAdvisories(List<String> lines) implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {
         lines.add("max_deliver " + streamSequence + " x" + deliveries);

@@ -29,7 +29,7 @@ final class SubjectMapperTest {
         b.*.* | y.{{partition(10,2,1)}}.$2 | b.x.a      | y.0.a
         b.*   | x.{{split(1,.)}}           | b.abc      | x.{{split(1,.)}}
         """)
-    void mapsAsUpstreamDoes(String source, String destination, String subject, String expected) {
+    void mapsAsNatsServerDoes(String source, String destination, String subject, String expected) {
         SubjectMapper mapper =
                 SubjectMapper.of(new SubjectTransform(source, destination)).orElseThrow();
 

@@ -341,7 +341,7 @@ final class ConsumerLawsTest {
         private static boolean needs(ConsumerSnapshot consumer, long sequence, String subject) {
             boolean isPending = consumer.pending().stream().anyMatch(each -> each.streamSequence() == sequence);
             boolean isAhead = sequence > consumer.position().deliveredStream();
-            // Given up: kept for a late ack, as upstream does.
+            // Given up: kept for a late ack, as nats-server does.
             boolean isGivenUp = consumer.config().maxDeliver() > 0;
             return SubjectFilter.of(consumer.config().filterSubjects()).matches(subject)
                     && (isPending || isAhead || isGivenUp);

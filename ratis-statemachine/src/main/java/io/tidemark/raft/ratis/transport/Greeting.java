@@ -15,7 +15,7 @@ abstract class Greeting {
     /** In front of the dialling node's nonce. Raised when frames change, or entries that older builds can't apply come. */
     static final String VERSION = "tidemark-raft 3";
 
-    /** Of a frame from a node that has proved nothing yet. */
+    /** The largest size of a frame from a node that has proved nothing yet. */
     static final int BYTES_MAX = 512;
 
     static final String REFUSED = "the nodes don't share cluster.name and cluster.authorization";

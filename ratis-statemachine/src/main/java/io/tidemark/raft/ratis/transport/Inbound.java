@@ -183,21 +183,21 @@ final class Inbound extends FrameReader {
     }
 
     /** Most entries continue the log, and that's all; Ratis looks at the others. */
-    private CompletableFuture<AppendAnswer> append(Entries entries, ShortcutDivision division) {
+    private CompletableFuture<FollowerAnswer> append(Entries entries, ShortcutDivision division) {
         CompletableFuture<Long> written =
                 division.follow(entries.leaderId(), entries.term(), entries.previous(), entries.entries());
         if (written != null) {
-            return written.thenApply(index -> AppendAnswer.taken(
+            return written.thenApply(index -> FollowerAnswer.taken(
                     entries.term(), index, division.getRaftLog().getLastCommittedIndex()));
         }
-        return appendInOrder(entries.toRequest(), division).thenApply(AppendAnswer::of);
+        return appendInOrder(entries.toRequest(), division).thenApply(FollowerAnswer::of);
     }
 
     private void answerEntries(
             long number,
             Entries entries,
             ShortcutDivision division,
-            @Nullable AppendAnswer answer,
+            @Nullable FollowerAnswer answer,
             @Nullable Throwable thrown) {
         if (answer == null) {
             answer(number, null, thrown);

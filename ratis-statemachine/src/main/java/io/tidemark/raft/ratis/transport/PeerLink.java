@@ -61,7 +61,7 @@ final class PeerLink {
     private final Bootstrap bootstrap;
     private final Executor aside;
     private final TransportConfig config;
-    private final Set<Appender> appenders = new CopyOnWriteArraySet<>();
+    private final Set<FollowerFeed> appenders = new CopyOnWriteArraySet<>();
     private volatile @Nullable Outlet outlet;
 
     /** Frames, and their bytes, on their way to the event loop: none overtakes them. */
@@ -220,12 +220,12 @@ final class PeerLink {
     }
 
     /** Any thread: it is told when the connection opens or takes more, and at least every {@value TICK_MILLIS} ms. */
-    void attach(Appender appender) {
+    void attach(FollowerFeed appender) {
         appenders.add(appender);
         later(this::tickSoon);
     }
 
-    void detach(Appender appender) {
+    void detach(FollowerFeed appender) {
         appenders.remove(appender);
     }
 
@@ -245,7 +245,7 @@ final class PeerLink {
         if (outlet != null) {
             pulses.beat(appenders, now);
         }
-        for (Appender appender : appenders) {
+        for (FollowerFeed appender : appenders) {
             appender.guarded(() -> appender.tick(now));
         }
         tickSoon();
@@ -323,7 +323,7 @@ final class PeerLink {
         List<Parked> now = List.copyOf(parked);
         parked.clear();
         now.forEach(request -> write(opened, request.frame(), request.answer()));
-        appenders.forEach(Appender::notifyLogAppender);
+        appenders.forEach(FollowerFeed::notifyLogAppender);
     }
 
     private void notConnected(String reason) {
@@ -429,7 +429,7 @@ final class PeerLink {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
             if (context.channel().isWritable()) {
-                appenders.forEach(Appender::notifyLogAppender);
+                appenders.forEach(FollowerFeed::notifyLogAppender);
             }
         }
 

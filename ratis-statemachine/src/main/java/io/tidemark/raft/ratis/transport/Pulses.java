@@ -21,13 +21,13 @@ final class Pulses {
     }
 
     /** Sends a pulse once a heartbeat is due, for all groups whose next one it spares. */
-    void beat(Collection<Appender> appenders, long nowNanos) {
+    void beat(Collection<FollowerFeed> appenders, long nowNanos) {
         if (!isDue(appenders, nowNanos)) {
             return;
         }
-        List<Appender> joined = new ArrayList<>();
+        List<FollowerFeed> joined = new ArrayList<>();
         Pulse.Builder pulse = Pulse.newBuilder().setPeer(link.peer().toString());
-        for (Appender appender : appenders) {
+        for (FollowerFeed appender : appenders) {
             appender.guarded(() -> {
                 if (appender.joinsPulse()) {
                     var member = appender.getServer().getMemberId();
@@ -45,9 +45,9 @@ final class Pulses {
         }
     }
 
-    private static boolean isDue(Collection<Appender> appenders, long nowNanos) {
+    private static boolean isDue(Collection<FollowerFeed> appenders, long nowNanos) {
         boolean[] due = {false};
-        for (Appender appender : appenders) {
+        for (FollowerFeed appender : appenders) {
             appender.guarded(() -> due[0] |= appender.isPulseDue(nowNanos));
         }
         return due[0];
@@ -55,10 +55,10 @@ final class Pulses {
 
     /** What becomes of one pulse. */
     private static final class Answer implements PeerLink.Answer {
-        private final List<Appender> joined;
+        private final List<FollowerFeed> joined;
         private final Timestamp sentAt = Timestamp.currentTime();
 
-        Answer(List<Appender> joined) {
+        Answer(List<FollowerFeed> joined) {
             this.joined = joined;
         }
 
@@ -75,7 +75,7 @@ final class Pulses {
 
         @Override
         public void failed(String reason) {
-            joined.forEach(Appender::pulseLost);
+            joined.forEach(FollowerFeed::pulseLost);
         }
     }
 }

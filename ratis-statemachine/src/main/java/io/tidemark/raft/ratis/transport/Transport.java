@@ -164,8 +164,8 @@ public final class Transport implements RaftServerRpc {
                 .build());
     }
 
-    Appender appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        return new Appender(division, leader, follower, link(follower.getPeer()), config.aside());
+    FollowerFeed appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        return new FollowerFeed(division, leader, follower, link(follower.getPeer()), config.aside());
     }
 
     /** The log of this node's member was closed or replaced: no append waits any more for those that came before. */

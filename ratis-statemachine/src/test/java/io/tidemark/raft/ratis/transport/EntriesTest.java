@@ -64,10 +64,10 @@ final class EntriesTest {
 
     @Test
     void answersArriveAsTheyWereSent() throws IOException {
-        AppendAnswer sent = new AppendAnswer(AppendResult.INCONSISTENCY, 7, 12, -1, 9);
+        FollowerAnswer sent = new FollowerAnswer(AppendResult.INCONSISTENCY, 7, 12, -1, 9);
 
-        assertThat(AppendAnswer.read(payload(sent.encode()))).isEqualTo(sent);
-        assertThatThrownBy(() -> AppendAnswer.read(new byte[3])).isInstanceOf(IOException.class);
+        assertThat(FollowerAnswer.read(payload(sent.encode()))).isEqualTo(sent);
+        assertThatThrownBy(() -> FollowerAnswer.read(new byte[3])).isInstanceOf(IOException.class);
     }
 
     private static Entries entries(@Nullable TermIndex previous, LogEntryProto... entries) {

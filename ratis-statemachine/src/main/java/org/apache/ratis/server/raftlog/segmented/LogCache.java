@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * needs them, and lets go of finished segments only while others are written. One thread at a time.
  */
 public final class LogCache {
-    /** Not worth a new segment. */
+    /** Below this size, freeing the open segment's entries isn't worth a new segment. */
     private static final int SMALL_BYTES = 64 << 10;
 
     private final SegmentedRaftLog log;
@@ -39,7 +39,7 @@ public final class LogCache {
         return segments.getEndIndex();
     }
 
-    /** Of all entries in memory. */
+    /** The size of all entries in memory. */
     public long bytes() {
         long bytes = 0;
         for (LogSegment segment = first(); segment != null; segment = next(segment)) {

@@ -13,15 +13,15 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
  * @param matchIndex the last entry that it holds as the leader does, on its disk
  * @param commitIndex what it knows to be committed
  */
-record AppendAnswer(AppendResult result, long term, long nextIndex, long matchIndex, long commitIndex) {
+record FollowerAnswer(AppendResult result, long term, long nextIndex, long matchIndex, long commitIndex) {
     private static final int BYTES = 1 + 4 * 8;
 
-    static AppendAnswer taken(long term, long lastIndex, long commitIndex) {
-        return new AppendAnswer(AppendResult.SUCCESS, term, lastIndex + 1, lastIndex, commitIndex);
+    static FollowerAnswer taken(long term, long lastIndex, long commitIndex) {
+        return new FollowerAnswer(AppendResult.SUCCESS, term, lastIndex + 1, lastIndex, commitIndex);
     }
 
-    static AppendAnswer of(AppendEntriesReplyProto reply) {
-        return new AppendAnswer(
+    static FollowerAnswer of(AppendEntriesReplyProto reply) {
+        return new FollowerAnswer(
                 reply.getResult(),
                 reply.getTerm(),
                 reply.getNextIndex(),
@@ -39,12 +39,12 @@ record AppendAnswer(AppendResult result, long term, long nextIndex, long matchIn
                 .writeLong(commitIndex);
     }
 
-    static AppendAnswer read(byte[] payload) throws IOException {
+    static FollowerAnswer read(byte[] payload) throws IOException {
         AppendResult result = payload.length == BYTES ? AppendResult.forNumber(payload[0]) : null;
         if (result == null) {
             throw new IOException("not an answer to entries: " + payload.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(payload, 1, BYTES - 1);
-        return new AppendAnswer(result, in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        return new FollowerAnswer(result, in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 }

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * Brings a leader's entries and heartbeats to one follower. It has no thread: it works on its link's event loop, when the log
  * has grown, when an answer has come, and at every tick; where entries have to be read from the disk, aside.
  */
-final class Appender extends LogAppenderBase {
-    private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
+final class FollowerFeed extends LogAppenderBase {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerFeed.class);
 
     /** Requests with entries under way. */
     private static final int WINDOW = 8;
@@ -42,7 +42,7 @@ final class Appender extends LogAppenderBase {
     /** A follower that lacks no more than these gets them from the log's cache. */
     private static final long CACHED_ENTRIES = 16;
 
-    /** Of one request, unless a single entry is larger. */
+    /** The largest size of one request, unless a single entry is larger. */
     private static final long ENTRIES_BYTES_MAX = 2 << 20;
 
     private static final long PAUSE_MAX_MILLIS = 250;
@@ -96,7 +96,8 @@ final class Appender extends LogAppenderBase {
     /** When the next heartbeat may be due, or a pause ends; everything else wakes the appender. */
     private volatile long lookAgainNanos = resumeNanos;
 
-    Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerLink link, Executor aside) {
+    FollowerFeed(
+            RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerLink link, Executor aside) {
         super(division, leader, follower);
         this.link = link;
         lane = new Lane(aside);
@@ -146,7 +147,7 @@ final class Appender extends LogAppenderBase {
         return !underWay.isEmpty();
     }
 
-    /** Not before the last heartbeat was answered: of a follower that hangs, one is enough. */
+    /** The time until the next heartbeat, which waits for the last one's answer: a follower that hangs gets just one. */
     @Override
     public long getHeartbeatWaitTimeMs() {
         long wait = super.getHeartbeatWaitTimeMs();
@@ -373,13 +374,13 @@ final class Appender extends LogAppenderBase {
         link.send(next.encode(), new PeerLink.Answer() {
             @Override
             public void arrived(byte[] payload) throws IOException {
-                AppendAnswer answer = AppendAnswer.read(payload);
+                FollowerAnswer answer = FollowerAnswer.read(payload);
                 inLane(() -> answered(sent, answer));
             }
 
             @Override
             public void failed(String reason) {
-                inLane(() -> Appender.this.failed(sent, reason));
+                inLane(() -> FollowerFeed.this.failed(sent, reason));
             }
         });
     }
@@ -403,21 +404,21 @@ final class Appender extends LogAppenderBase {
             public void arrived(byte[] payload) throws IOException {
                 AppendEntriesReplyProto reply = Frames.parse(AppendEntriesReplyProto.parser(), payload);
                 inLane(() -> {
-                    answered(sent, AppendAnswer.of(reply));
+                    answered(sent, FollowerAnswer.of(reply));
                     if (isRunning()) {
-                        getLeaderState().onAppendEntriesReply(Appender.this, reply); // Reads may wait for it.
+                        getLeaderState().onAppendEntriesReply(FollowerFeed.this, reply); // Reads may wait for it.
                     }
                 });
             }
 
             @Override
             public void failed(String reason) {
-                inLane(() -> Appender.this.failed(sent, reason));
+                inLane(() -> FollowerFeed.this.failed(sent, reason));
             }
         });
     }
 
-    private void answered(Sent sent, AppendAnswer answer) {
+    private void answered(Sent sent, FollowerAnswer answer) {
         if (!isRunning()) {
             return;
         }
@@ -448,7 +449,7 @@ final class Appender extends LogAppenderBase {
         goOn();
     }
 
-    private void succeeded(AppendAnswer answer) {
+    private void succeeded(FollowerAnswer answer) {
         failures = 0;
         getFollower().updateCommitIndex(answer.commitIndex());
         match(answer);
@@ -459,7 +460,7 @@ final class Appender extends LogAppenderBase {
      * entries that it has committed it says no more than that it has them. What only the follower knows to be committed says
      * nothing: a later leader may have committed other entries there.
      */
-    private void match(AppendAnswer answer) {
+    private void match(FollowerAnswer answer) {
         long committed = Math.min(answer.commitIndex(), getRaftLog().getLastCommittedIndex());
         long held = Math.max(answer.matchIndex(), committed);
         if (getFollower().updateMatchIndex(held)) {
@@ -469,7 +470,7 @@ final class Appender extends LogAppenderBase {
     }
 
     /** What is under way behind it will be refused as well, and is no news then. */
-    private void inconsistent(Sent sent, AppendAnswer answer) {
+    private void inconsistent(Sent sent, FollowerAnswer answer) {
         forget();
         // Ratis never goes back behind what a follower has acknowledged.
         // But a shortened file or a restored disk takes that away.

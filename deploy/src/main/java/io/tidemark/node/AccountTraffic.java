@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Connections and traffic by account. What went through closed connections is added up as they close; the open ones are read
  * when somebody asks. Any thread.
  */
-final class AccountUse {
+final class AccountTraffic {
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Sessions sessions;
@@ -21,7 +21,7 @@ final class AccountUse {
     private Map<String, Use> last = Map.of();
     private long lastAtNanos;
 
-    AccountUse(Sessions sessions) {
+    AccountTraffic(Sessions sessions) {
         this.sessions = sessions;
     }
 

@@ -9,7 +9,7 @@ import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
  * @param address its IP address; empty where that isn't known
  * @param tlsVersion as Java names it, empty without TLS; {@code tlsCipher} likewise
  */
-public record Peer(
+public record Applicant(
         String address, long connectionId, ClientSoftware software, int protocol, String tlsVersion, String tlsCipher) {
-    public static final Peer UNKNOWN = new Peer("", 0, ConnectOptions.DEFAULT.software(), 0, "", "");
+    public static final Applicant UNKNOWN = new Applicant("", 0, ConnectOptions.DEFAULT.software(), 0, "", "");
 }

@@ -1,7 +1,7 @@
 package io.tidemark.stream.leader;
 
 /** What a consumer's leader tells the world; the gateway writes and publishes it. Any thread. */
-public interface Advisories {
+public interface AdvisorySink {
     /** A message was delivered {@code max_deliver} times and not acked in time. */
     void maxDeliveries(Subject subject, long streamSequence, int deliveries);
 

@@ -6,13 +6,13 @@ import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
 import org.junit.jupiter.api.Test;
 
-final class GivenUpTest {
+final class GivenUpMessagesTest {
     private static final int STREAM = 7;
 
     private final VisitedRows visited = new VisitedRows();
     private final WriteBatch batch =
             visited.counting(new MemoryStore().open("group")).batch();
-    private final GivenUp givenUp = new GivenUp(STREAM);
+    private final GivenUpMessages givenUp = new GivenUpMessages(STREAM);
 
     /** As in a full stream, where each new message drives out one that was given up. */
     @Test

@@ -15,12 +15,12 @@ import java.util.TreeMap;
  * Messages that consumers of one stream were given as often as may be, and never settled. Nothing of them is pending, and
  * yet a stream that retains by acks keeps them. One row each; the memory beside them is a cache. One thread.
  */
-final class GivenUp {
+final class GivenUpMessages {
     private final int stream;
     /** The lowest sequence of each consumer that has any. */
     private final TreeMap<String, Long> lowest = new TreeMap<>();
 
-    GivenUp(int stream) {
+    GivenUpMessages(int stream) {
         this.stream = stream;
     }
 
