@@ -15,7 +15,11 @@ final class Deletions {
     /** Single deletions that are worth a compaction. */
     private static final int MANY = 256;
 
+    /** Deletions that never come to an end are due at every so many looks. */
+    static final int LOOKS_PER_SWEEP = 240;
+
     private final Map<Part, Noted> noted = new HashMap<>();
+    private long looks;
 
     /** Keys as the database has them. */
     record Span(Table table, Bytes begin, Bytes end) {
@@ -49,13 +53,18 @@ final class Deletions {
 
     /** What is to be compacted now. Called at intervals: deletions have ended once a whole one has passed without any. */
     synchronized List<Span> takeDue() {
+        looks++;
+        boolean sweeps = looks % LOOKS_PER_SWEEP == 0;
         List<Span> due = new ArrayList<>();
-        noted.forEach((part, seen) -> {
-            if (part.isWholeSpan || !seen.isRecent && seen.count >= MANY) {
+        Map.copyOf(noted).forEach((part, seen) -> {
+            if ((part.isWholeSpan || seen.count >= MANY) && (sweeps || !seen.isRecent)) {
                 due.add(seen.span);
+                noted.remove(part);
             }
         });
-        noted.entrySet().removeIf(entry -> entry.getKey().isWholeSpan || !entry.getValue().isRecent);
+        if (sweeps) {
+            noted.clear();
+        }
         noted.replaceAll((part, seen) -> new Noted(seen.span, seen.count, false));
         return due;
     }
