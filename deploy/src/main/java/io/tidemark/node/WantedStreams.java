@@ -6,6 +6,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.stream.StreamGroups;
 import io.tidemark.stream.leader.WantedStream;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Hands over to the streams' leaders on this node what the meta group wants. Owned by the meta thread. */
@@ -33,6 +34,10 @@ public final class WantedStreams {
                 groups.deleted(number);
                 left.add(before.group());
             }
+        }
+        // A drop carries the revision of any image that has its tombstone.
+        for (MetaImage each : List.of(told, image)) {
+            each.tombstones().values().forEach(tombstone -> left.add(tombstone.group()));
         }
         left.forEach(group -> groups.confirm(group, image.revision()));
         told = image;

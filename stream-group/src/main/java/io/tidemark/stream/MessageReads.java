@@ -54,7 +54,9 @@ final class MessageReads {
             }
         }
         long last = found.isEmpty() ? lastSequence : found.get(found.size() - 1).sequence();
-        return new Messages(found, reader.count(filter, last + 1), lastSequence, 0);
+        // Only the answer to a batch says how many follow.
+        long pending = selector.batch() > 0 ? reader.count(filter, last + 1) : 0;
+        return new Messages(found, pending, lastSequence, 0);
     }
 
     private boolean hasRoom(long bytes) {

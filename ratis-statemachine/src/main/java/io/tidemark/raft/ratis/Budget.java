@@ -24,7 +24,7 @@ final class Budget {
 
     /** Whether only the last fifth is left, which is kept for those who take little. */
     boolean isNearlySpent() {
-        return taken.get() > maxBytes - maxBytes / 5;
+        return taken.get() > maxBytes - maxBytes / 5 || (enclosing != null && enclosing.isNearlySpent());
     }
 
     void giveBack(long bytes) {

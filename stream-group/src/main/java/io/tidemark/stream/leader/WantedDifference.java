@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a stream's log lacks of what the meta group wants. */
@@ -20,9 +21,14 @@ final class WantedDifference {
      * The commands that bring the log there; none where it is there.
      *
      * @param known the consumers that the log held as wanted when they were compared last; null: they never were
+     * @param proposed ids of the consumers that may have been put since
      */
     static List<StreamCommand> between(
-            WantedStream target, @Nullable WantedConsumers known, StreamReader reader, ConsumerReader consumers) {
+            WantedStream target,
+            @Nullable WantedConsumers known,
+            Set<String> proposed,
+            StreamReader reader,
+            ConsumerReader consumers) {
         List<StreamCommand> commands = new ArrayList<>();
         long revision = target.metaRevision();
         if (!target.config().equals(reader.config()) || reader.metaRevision() < target.givenUpAt()) {
@@ -31,7 +37,7 @@ final class WantedDifference {
         }
         Set<String> names =
                 known == null ? target.consumers().keySet() : target.consumers().since(known);
-        for (String id : known == null ? consumers.ids() : ids(known, names)) {
+        for (String id : known == null ? consumers.ids() : ids(known, names, proposed)) {
             if (target.consumers().withId(id) == null && consumers.find(id) != null) {
                 commands.add(new StreamCommand.RemoveConsumer(id, revision));
             }
@@ -46,12 +52,10 @@ final class WantedDifference {
         return commands;
     }
 
-    private static List<String> ids(WantedConsumers known, Set<String> names) {
-        return names.stream()
-                .map(known::get)
-                .filter(Objects::nonNull)
-                .map(WantedConsumer::id)
-                .toList();
+    private static List<String> ids(WantedConsumers known, Set<String> names, Set<String> proposed) {
+        Stream<String> changed =
+                names.stream().map(known::get).filter(Objects::nonNull).map(WantedConsumer::id);
+        return Stream.concat(changed, proposed.stream()).distinct().toList();
     }
 
     private static boolean isKnown(@Nullable WantedConsumers known, WantedConsumer consumer) {

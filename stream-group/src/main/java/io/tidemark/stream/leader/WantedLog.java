@@ -6,6 +6,8 @@ import io.tidemark.stream.model.WantedConsumers;
 import io.tidemark.stream.state.ConsumerReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ final class WantedLog {
     private long reachedRevision;
     /** The consumers that the log holds as wanted; null before it was compared with what is wanted. */
     private @Nullable WantedConsumers reachedConsumers;
+
+    /** Ids of the consumers that were proposed since then. */
+    private final Set<String> proposed = new TreeSet<>();
 
     private volatile Count count = new Count(0, 0);
     private int underWay;
@@ -97,7 +102,7 @@ final class WantedLog {
         hasFailed = false;
         try (RunView view = new RunView(log, stream)) {
             List<StreamCommand> difference = WantedDifference.between(
-                    target, reachedConsumers, view.reader(), new ConsumerReader(view.view(), stream));
+                    target, reachedConsumers, proposed, view.reader(), new ConsumerReader(view.view(), stream));
             if (difference.isEmpty()) {
                 reached(target, view);
                 return;
@@ -106,6 +111,8 @@ final class WantedLog {
             for (StreamCommand command : difference) {
                 if (command instanceof StreamCommand.RemoveConsumer remove) {
                     steps.removing(remove.consumerId());
+                } else if (command instanceof StreamCommand.PutConsumer put) {
+                    proposed.add(put.consumerId());
                 }
                 log.propose(command, (reply, failure) -> applied(target, reply, failure));
             }
@@ -133,6 +140,7 @@ final class WantedLog {
     private void reached(WantedStream target, RunView view) {
         reachedRevision = Math.max(reachedRevision, target.metaRevision());
         reachedConsumers = target.consumers();
+        proposed.clear();
         count = new Count(
                 new ConsumerReader(view.view(), stream).revision(),
                 target.consumers().size());

@@ -236,7 +236,7 @@ final class StagedBatches {
 
     private void drop(WriteBatch batch, Batch which) {
         open.remove(which.id);
-        batch.deleteRange(STAGED, key(which.number, 0), key(which.number + 1, 0));
+        StreamTables.deleteRows(batch, STAGED, key(which.number, 0), key(which.number + 1, 0));
     }
 
     private static Step refused(Rejected refusal) {

@@ -213,48 +213,9 @@ public final class StreamReader {
 
     /** The first matching sequence at or after {@code fromSequence}; 0 where there is none. */
     public long nextSequence(SubjectFilter filter, long fromSequence) {
-        if (isEverything(filter)) {
-            Totals totals = totals();
-            long from = Math.max(fromSequence, totals.firstSequence);
-            if (totals.messages == 0 || from > totals.lastSequence) {
-                return 0;
-            }
-            return totals.hasGaps() && from != totals.firstSequence ? blocks().nextLive(reads, from) : from;
+        try (MessageCursor messages = scan(filter, fromSequence)) {
+            return messages.next() ? messages.message().sequence() : 0;
         }
-        Totals totals = totals();
-        if (walksManySubjects(filter, totals)) {
-            long from = Math.min(Math.max(fromSequence, totals.firstSequence), totals.lastSequence + 1);
-            List<Long> near = matching(filter, from, from + NEAREST);
-            if (!near.isEmpty()) {
-                return near.get(0);
-            }
-        }
-        long next = 0;
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
-            while (matches.next()) {
-                SubjectSummary summary = matches.summary();
-                if (summary.last.sequence() < fromSequence || next > 0 && summary.firstBound >= next) {
-                    continue;
-                }
-                SubjectSummary.Place first = summary.first;
-                long found = first != null && first.sequence() >= fromSequence
-                        ? first.sequence()
-                        : SubjectIndex.next(
-                                reads,
-                                stream,
-                                totals,
-                                matches.subject(),
-                                summary,
-                                Math.max(fromSequence, summary.firstBound));
-                if (found > 0 && (next == 0 || found < next)) {
-                    next = found;
-                }
-                if (next == fromSequence) {
-                    break;
-                }
-            }
-        }
-        return next;
     }
 
     /** The last matching sequence at or before {@code upToSequence}; 0 where there is none. */
@@ -286,7 +247,7 @@ public final class StreamReader {
             return countAll(fromSequence);
         }
         Totals totals = totals();
-        if (walksManySubjects(filter, totals) && totals.lastSequence - fromSequence < NEAR) {
+        if (totals.lastSequence - fromSequence < NEAR && walksManySubjects(filter, totals)) {
             return matching(filter, fromSequence, totals.lastSequence).size();
         }
         long count = 0;
@@ -335,8 +296,11 @@ public final class StreamReader {
         return filter.subjects().stream().anyMatch(subject -> Subject.hasWildcard(subject.text()));
     }
 
-    private static boolean walksManySubjects(SubjectFilter filter, Totals totals) {
-        return totals.subjects > NEAR && hasWildcard(filter) && totals.bytes / totals.messages < MAX_NEAR_BYTES;
+    private boolean walksManySubjects(SubjectFilter filter, Totals totals) {
+        return totals.subjects > NEAR
+                && hasWildcard(filter)
+                && totals.bytes / totals.messages < MAX_NEAR_BYTES
+                && SubjectIndex.walksMoreThan(reads, stream, filter, 2 * NEAREST);
     }
 
     /** The last matching sequence where it is close before {@code upTo} and the subjects are many; else 0. */

@@ -127,7 +127,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
         if (stream == null && Departure.isDone(batch, number)) {
             return command instanceof Leave ? new StreamReply.Done() : new StreamReply.Left();
         }
-        if (stream != null && command instanceof Leave) {
+        if (command instanceof Leave) { // also one that was never configured here: its own group does that
             return leave(position, number, batch, effects);
         }
         if (stream != null) {

@@ -288,6 +288,18 @@ final class SubjectIndex {
         return new Matches(reads, stream, filter, from);
     }
 
+    /** Whether finding the subjects that pass a filter with wildcards means looking at more than so many. */
+    static boolean walksMoreThan(Reads reads, int stream, SubjectFilter filter, int subjects) {
+        Bytes low = summaryKey(stream, Bytes.utf8(Matches.commonPrefix(filter)));
+        int seen = 0;
+        try (Cursor rows = reads.scan(SUBJECTS, low, low.prefixEnd())) {
+            while (seen <= subjects && rows.next()) {
+                seen++;
+            }
+        }
+        return seen > subjects;
+    }
+
     private static Bytes summaryKey(int stream, Bytes subject) {
         return new BytesWriter(4 + subject.size()).i32(stream).bytes(subject).toBytes();
     }

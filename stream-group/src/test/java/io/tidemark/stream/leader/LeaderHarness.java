@@ -27,6 +27,7 @@ import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.WantedConsumer;
 import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.state.ConsumerReader;
 import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
 import java.util.ArrayDeque;
@@ -113,6 +114,19 @@ final class LeaderHarness {
         consumers = consumers.without(name);
         want();
         settle();
+    }
+
+    /** The consumer is deleted while its creation is on its way through the log. */
+    void createAndRemove(ConsumerConfig consumer) {
+        consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, EPOCH, revision + 1));
+        want();
+        removeConsumer(consumer.name());
+    }
+
+    int storedConsumers() {
+        try (View view = group.localView()) {
+            return new ConsumerReader(view, STREAM).count();
+        }
     }
 
     /** The stream took a subject and gave it up again before its log knew of either. */

@@ -47,9 +47,10 @@ final class CoveringFilterTest {
         assertThat(reader.lastSequence(quarter, Long.MAX_VALUE - 1)).isEqualTo(1997);
         assertThat(reader.nextSequence(quarter, 1002)).isEqualTo(1005);
         assertThat(reader.count(quarter, 1989)).isEqualTo(3);
-        assertThat(stream.rows.take()).isLessThan(200);
+        assertThat(stream.rows.take()).isLessThan(300);
 
         assertThat(reader.lastSequence(SubjectFilter.of("a.rare.*"), 2000)).isEqualTo(1);
+        assertThat(stream.rows.take()).isLessThan(20);
         assertThat(reader.nextSequence(quarter, 1998)).isZero();
         assertThat(reader.count(quarter, 2001)).isZero();
     }

@@ -104,6 +104,14 @@ final class SharedGroupTest {
     }
 
     @Test
+    void aStreamMayLeaveBeforeItWasConfigured() {
+        assertThat(apply(new StreamEntry(3, new StreamCommand.Leave()), configure(3, 9)))
+                .containsExactly(new StreamReply.Done(), new StreamReply.Left());
+
+        assertThat(Departure.isDone(store, 3)).isTrue();
+    }
+
+    @Test
     void theCachesOfAllStreamsHaveOneBound() {
         OpenStreams open = new OpenStreams(100, 1);
         List<ReplicatedStream> used = new ArrayList<>();
