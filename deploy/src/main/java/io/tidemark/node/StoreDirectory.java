@@ -51,7 +51,10 @@ record StoreDirectory(Path root) {
     }
 
     private RocksStore openOrMake(boolean isClustered) {
-        if (isClustered && Files.notExists(database())) {
+        if (Files.isSymbolicLink(database()) && Files.notExists(database())) {
+            throw new StartException(database() + " is a link to nothing: is its disk mounted?");
+        }
+        if (isClustered && Files.notExists(database().resolve("CURRENT"))) {
             // No log is trusted to rebuild its group: that may have begun with content which no entry tells of.
             try {
                 RatisHost.condemnAll(logs(), "the node's store was lost");

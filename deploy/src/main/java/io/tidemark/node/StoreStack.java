@@ -382,10 +382,7 @@ final class StoreStack implements AutoCloseable {
 
     /** Whether other nodes hold all that this one does. A damaged store with the only copy of a stream stays: it can be read. */
     private boolean isReplaceable() {
-        MetaImage image = meta.image();
-        return joined
-                && image.nodes().size() >= 3
-                && Takeover.lost(image, host.self()).isEmpty();
+        return joined && Takeover.isDispensable(meta.image(), host.self());
     }
 
     private Membership.Setup setup(NodeAddresses addresses) {

@@ -170,7 +170,8 @@ final class CommandIntake {
         if (conflict.isPresent()) {
             return refusal(conflict.get().rejected());
         }
-        if (stream.replicas().isDiverted() || move == null && stream.replicas().areMembersChanging()) {
+        boolean mayDivert = move != null && move.cause() != Move.Cause.WHOLE_GROUP;
+        if (stream.replicas().isDiverted() || !mayDivert && stream.replicas().areMembersChanging()) {
             return stillMoving();
         }
         StreamConfig config = Objects.requireNonNullElse(place.config(), stream.config());

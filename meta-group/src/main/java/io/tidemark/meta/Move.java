@@ -31,7 +31,7 @@ public record Move(
 
     /** Why peers change. */
     public enum Cause {
-        /** A node was removed or is evacuated: all streams of the group go along, and no way back is kept. */
+        /** A node was removed or is evacuated: all streams of the group go along, and nobody can cancel it. */
         WHOLE_GROUP,
         /** Another number of replicas. */
         SCALE,

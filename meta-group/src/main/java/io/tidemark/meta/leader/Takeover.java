@@ -2,6 +2,9 @@ package io.tidemark.meta.leader;
 
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Replicas;
+import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,5 +33,20 @@ public final class Takeover {
                 .map(stream -> stream.config().name())
                 .sorted()
                 .toList();
+    }
+
+    /** Whether other stores keep a majority of the metadata and of each stream that this one holds anything of. */
+    public static boolean isDispensable(MetaImage image, PeerId store) {
+        long otherVoters = image.nodes().values().stream()
+                .map(NodeEntry::raft)
+                .filter(peer -> peer.kind() == Peer.Kind.VOTER && !peer.id().equals(store))
+                .count();
+        return otherVoters >= 2
+                && image.streams().values().stream()
+                        .map(StreamAssignment::replicas)
+                        .filter(replicas -> replicas.holders().contains(store))
+                        .noneMatch(replicas -> replicas.former() != null
+                                || replicas.with(store, Replicas.Healing.REMOVING, 0)
+                                        .hasLostMajority());
     }
 }

@@ -94,7 +94,7 @@ final class Change {
     void loseCopies(PeerId peer) {
         for (StreamAssignment stream : List.copyOf(streams.values())) {
             if (stream.peers().contains(peer)) {
-                putStream(stream.with(stream.replicas().with(peer, Replicas.Healing.REMOVING, revision())));
+                putStream(stream.with(Moves.without(stream.replicas(), peer, revision())));
             }
         }
     }

@@ -241,6 +241,10 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         GroupId apart = command.apart();
         boolean stays = Set.copyOf(stream.peers()).equals(Set.copyOf(command.peers()));
         if (apart == null || stays || !change.isShared(stream.group())) {
+            if (!stays && Moves.isAwaited(image, stream)) {
+                return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
+                        "another stream is leaving the stream's group: try again"));
+            }
             change.putStream(placed);
             change.putReplicas(stream, Moves.begun(stream, command, position.timeNanos(), change.revision()));
             return updated(change, stream, "");
@@ -261,7 +265,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.STREAM_NOT_FOUND);
         }
         Move move = stream.replicas().move();
-        if (move == null) {
+        if (move == null || move.cause() == Move.Cause.WHOLE_GROUP) {
             return refused(JetStreamApiError.RECONFIGURATION_NOT_IN_PROGRESS);
         }
         StreamConfig before =

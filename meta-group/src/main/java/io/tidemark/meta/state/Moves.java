@@ -7,6 +7,7 @@ import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.raft.PeerId;
+import io.tidemark.stream.model.StreamPlacement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +29,34 @@ final class Moves {
                 ? null
                 : new Move(cause, timeNanos, stream.peers(), stream.config().placement(), List.of());
         return replicas.moved(command.peers(), revision).during(move, revision);
+    }
+
+    /**
+     * Whether the peers of the stream's group have to stay: they have yet to copy another stream out of it. The replacement of a
+     * lost peer doesn't wait for that.
+     */
+    static boolean isAwaited(MetaImage image, StreamAssignment stream) {
+        return stream.peers().stream().allMatch(image::isMember)
+                && image.streams().unsettled().stream()
+                        .anyMatch(
+                                other -> stream.group().equals(other.replicas().former()));
+    }
+
+    /** The replicas once a peer is lost. An evacuation that can't go on without its target turns back: nobody can cancel it. */
+    static Replicas without(Replicas replicas, PeerId lost, long revision) {
+        Replicas next = replicas.with(lost, Healing.REMOVING, revision);
+        if (replicas.move() != null || replicas.healing().get(lost) != Healing.JOINING || !next.hasLostMajority()) {
+            return next;
+        }
+        List<PeerId> origin = replicas.holders().stream()
+                .filter(peer -> {
+                    Healing phase = replicas.healing().get(peer);
+                    return phase != Healing.JOINING && phase != Healing.RETIRED;
+                })
+                .toList();
+        return origin.size() != replicas.peers().size()
+                ? next
+                : next.during(new Move(Move.Cause.WHOLE_GROUP, 0, origin, StreamPlacement.ANYWHERE, origin), revision);
     }
 
     /**

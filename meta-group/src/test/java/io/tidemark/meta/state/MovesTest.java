@@ -6,6 +6,7 @@ import static io.tidemark.meta.Samples.replicated;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.Move;
 import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Replicas.Healing;
@@ -13,6 +14,7 @@ import io.tidemark.meta.Samples;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.leader.Takeover;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StreamConfig;
@@ -94,6 +96,27 @@ class MovesTest {
         assertThat(meta.apply(new MetaCommand.ReportDamaged(
                         STREAM, peer("n1"), replicas().revision())))
                 .isInstanceOf(MetaReply.Done.class);
+    }
+
+    @Test
+    void theOnlyCopyStaysWhereItIsIfTheTargetOfItsEvacuationIsLost() {
+        meta.apply(Samples.createStream(2, stream("ONE", "one"), "n1"));
+        StreamAssignment one = meta.image().stream(2).orElseThrow();
+        meta.apply(new MetaCommand.PlaceStream(
+                one.id(),
+                null,
+                List.of(peer("n2")),
+                one.replicas().revision(),
+                new Move.Wish(Move.Cause.WHOLE_GROUP, "n1"),
+                null));
+        assertThat(Takeover.isDispensable(meta.image(), peer("n1"))).isFalse();
+
+        meta.apply(new MetaCommand.RemoveNode(peer("n2")));
+        meta.apply(new MetaCommand.ReportHalted(one.id(), meta.image().revision()));
+
+        Replicas back = meta.image().stream(2).orElseThrow().replicas();
+        assertThat(back.peers()).containsExactly(peer("n1"));
+        assertThat(back.hasLostMajority()).isFalse();
     }
 
     private void advance(String... nodes) {

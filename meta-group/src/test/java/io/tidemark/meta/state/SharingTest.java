@@ -107,6 +107,22 @@ class SharingTest {
     }
 
     @Test
+    void aGroupKeepsItsPeersUntilTheyHaveCopiedWhatLeavesIt() {
+        place(List.of(peer("n2")), group(9));
+        MetaCommand shrink = new MetaCommand.PlaceStream(
+                FIRST,
+                replicated(of(1).config(), 1),
+                List.of(peer("n1")),
+                of(1).replicas().revision(),
+                new Move.Wish(Move.Cause.SCALE, ""),
+                group(8));
+
+        assertThat(meta.apply(shrink)).isInstanceOf(MetaReply.Refused.class);
+        meta.apply(new MetaCommand.ReportSettled(SECOND));
+        assertThat(meta.apply(shrink)).isInstanceOf(MetaReply.Put.class);
+    }
+
+    @Test
     void whoIsDeletedOnItsWayLeavesATombstoneInBothGroups() {
         place(List.of(peer("n2")), group(9));
 
