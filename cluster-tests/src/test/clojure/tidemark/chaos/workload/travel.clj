@@ -1,12 +1,14 @@
 (ns tidemark.chaos.workload.travel
   "Programs that know all nodes, as people write them: no retries, no options. Where nodes are restarted one after the other,
-  none of their publishes and pulls fails, and hardly any waits."
-  (:require [tidemark.chaos.checker :as checker]
+  none of their publishes and pulls fails while its connection stands, and hardly any waits. Calls that a closing connection
+  cuts off are counted."
+  (:require [tidemark.chaos.await :as await]
+            [tidemark.chaos.checker :as checker]
             [tidemark.chaos.client :as client]
             [tidemark.chaos.generator :as generator]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.nats :as nats])
-  (:import (io.nats.client Connection Message)
+  (:import (io.nats.client Connection Connection$Status Message)
            (io.nats.client.api ConsumerConfiguration)
            (java.time Duration)))
 
@@ -14,6 +16,8 @@
 
 (def ^:private consumer "traveller")
 (def ^:private p99-seconds 1.0)
+(def ^:private pull-seconds 10)
+(def ^:private cut-off "cut off with its connection")
 
 (defn set-up!
   "Makes the consumer."
@@ -31,15 +35,27 @@
       [value (.getSeqno ack)])))
 
 (defn- take-one
+  "A pull that a change of leaders ends early brings nothing, as with nats-server."
   [stream]
   (fn [^Connection connection _]
-    (let [^Message message (-> (.getStreamContext connection stream)
+    (let [begun (await/now)
+          ^Message message (-> (.getStreamContext connection stream)
                                (.getConsumerContext consumer)
-                               (.next (Duration/ofSeconds 10)))]
-      (when-not message
-        (throw (ex-info "no message within 10 s" {})))
-      (.ack message)
-      (parse-long (nats/text message)))))
+                               (.next (Duration/ofSeconds pull-seconds)))]
+      (cond
+        message (do (.ack message) (parse-long (nats/text message)))
+        (< (/ pull-seconds 2) (- (await/now) begun)) (throw (ex-info "no message, and no word" {}))))))
+
+(defn- naming-cuts
+  "The call, which fails as cut off where its connection was closed meanwhile."
+  [call]
+  (fn [^Connection connection operation]
+    (let [link #(vector (= Connection$Status/CONNECTED (.getStatus connection)) (.getReconnects (.getStatistics connection)))
+          before (link)]
+      (try
+        (call connection operation)
+        (catch Exception e
+          (throw (if (= before (link)) e (ex-info cut-off {} e))))))))
 
 (defn- seconds
   [{:keys [time outcome]}]
@@ -58,10 +74,11 @@
         late (percentile 0.99 (map seconds calls))]
     (checker/verdict
      {:failed (for [{:keys [f node outcome] :as call} calls
-                    :when (not= :ok (:type outcome))]
+                    :when (and (not= :ok (:type outcome)) (not= cut-off (:error outcome)))]
                 {:f f :node node :after (seconds call) :error (:error outcome)})
       :late (when (and late (< p99-seconds late)) [late])}
      :calls (count calls)
+     :cut-off (count (filter #(= cut-off (:error (:outcome %))) calls))
      :p99-seconds late
      :longest-seconds (percentile 1 (map seconds calls)))))
 
@@ -72,6 +89,6 @@
     {:generator (concat
                  (generator/on-each client/travellers 1 {:next (fn [_ _] {:f :send :value (value)}) :rest [10 30]})
                  (generator/on-each client/travellers 1 {:next (fn [_ _] {:f :take :value nil}) :rest [5 10]}))
-     :client {:send (send-one stream)
-              :take (take-one stream)}
+     :client {:send (naming-cuts (send-one stream))
+              :take (naming-cuts (take-one stream))}
      :idempotent #{}}))

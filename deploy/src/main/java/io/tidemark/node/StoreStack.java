@@ -89,6 +89,7 @@ final class StoreStack implements AutoCloseable {
     private final StoreDirectory directory;
     private final RocksStore store;
     private final RatisHost host;
+    private final LeadershipHandOver handOver = new LeadershipHandOver();
     private final MetaGroup meta;
     private final StreamGroups groups;
     private final StreamClient client;
@@ -191,6 +192,7 @@ final class StoreStack implements AutoCloseable {
                     metaLink,
                     new LeaderAdvisories(replies, server, config.authorization().systemAccount(), wallNanos));
             routes.watch(() -> endPulls(routed.orphanedPulls(routes.connected()), replies));
+            routes.watch(() -> handOver.linked(routes.connected()));
             routes.admit(node -> meta.refuseLink(node.id()));
             routes.watch(() -> routes.present().forEach(node -> host.reach(node.id(), node.raftAddress())));
             meta.watch(image -> routes.members(routeAddresses(image)));
@@ -355,7 +357,7 @@ final class StoreStack implements AutoCloseable {
      */
     void leave() {
         groups.retire(RETIREMENT).join();
-        LeadershipHandOver.of(host);
+        handOver.of(host);
     }
 
     /** Ends this node's part in all groups. What other nodes still ask is refused. */
