@@ -8,6 +8,7 @@ import io.tidemark.stream.leader.WantedStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Hands over to the streams' leaders on this node what the meta group wants. Owned by the meta thread. */
 public final class WantedStreams {
@@ -24,9 +25,8 @@ public final class WantedStreams {
         for (int number : image.streams().since(told.streams())) {
             StreamAssignment stream = image.streams().get(number);
             StreamAssignment before = told.streams().get(number);
-            GroupId former = before == null ? null : before.replicas().former();
-            if (former != null && (stream == null || stream.replicas().former() == null)) {
-                groups.settled(former, number);
+            if (before != null) {
+                settle(before, stream);
             }
             if (stream != null && !stream.equals(before)) {
                 groups.wanted(stream.group(), number, of(stream, image));
@@ -41,6 +41,20 @@ public final class WantedStreams {
         }
         left.forEach(group -> groups.confirm(group, image.revision()));
         told = image;
+    }
+
+    /** Ends the stream in the groups that it has left. A node that was away may have seen no image of it on its way. */
+    private void settle(StreamAssignment before, @Nullable StreamAssignment now) {
+        GroupId former = before.replicas().former();
+        GroupId leaving = now == null ? null : now.replicas().former();
+        if (former != null && !former.equals(leaving)) {
+            groups.settled(former, before.number());
+        }
+        if (now != null
+                && !before.group().equals(now.group())
+                && !before.group().equals(leaving)) {
+            groups.settled(before.group(), before.number());
+        }
     }
 
     /** The stream with its consumers, of this image's revision. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * two attempts goes on at once. What is for a stream that was deleted is refused.
  */
 public final class RoutedStreamClient implements StreamClient {
-    /** Where a replica is here, how often another node is asked that nobody named. */
+    /** Where this node has a replica, one in so many attempts goes to another node: the replica may not know the leader. */
     private static final int ELSEWHERE_EVERY = 4;
 
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -175,6 +175,7 @@ public final class StreamGroups implements LocalStreams {
     public void settled(GroupId former, int stream) {
         HostedGroup hosted = groups.get(former);
         if (hosted != null) {
+            byStream.remove(stream, hosted);
             hosted.left(stream);
         }
     }
@@ -359,7 +360,13 @@ public final class StreamGroups implements LocalStreams {
     }
 
     private StreamResponse messages(Reads reads, ReadMessages read) {
-        return new MessageReads(new StreamReader(reads, read.stream(), blocks), read.selector()).read();
+        StreamReader reader = new StreamReader(reads, read.stream(), blocks);
+        StreamResponse.Messages found = new MessageReads(reader, read.selector()).read();
+        if (found.lastSequence() == 0 && reader.config() == null) {
+            // It may have left and been dropped before this node's image says so.
+            throw new UnavailableException(Reason.NOT_HOSTED, "stream " + read.stream() + " isn't in this group's log");
+        }
+        return found;
     }
 
     /** Gives the request to the stream's leader. */

@@ -197,8 +197,11 @@ final class Pipeline implements ClusterSimulation.Workload {
                 .invariants
                 .cluster()
                 .leader(stream.group())
-                .orElseThrow()
-                .store();
+                .map(SimulatedRaft::store)
+                .orElse(null);
+        if (store == null) {
+            return List.of();
+        }
         List<String> payloads = new ArrayList<>();
         try (MessageCursor messages = new StreamReader(store, stream.number()).scan(SubjectFilter.ALL, 1)) {
             while (messages.next()) {

@@ -35,6 +35,13 @@ final class RedSeedsTest {
         assertThat(result.violation()).isNull();
     }
 
+    /** A node that was away while a stream left its group went on to serve it there (1313), and made it anew (1799). */
+    @ParameterizedTest(name = "seed {0}")
+    @CsvSource({"1313", "1799"})
+    void pipelineHolds(long seed) {
+        assertThat(Pipeline.KIND.run(seed, Defect.NONE).violation()).isNull();
+    }
+
     @Test
     void aRedRunIsShrunkToTheFaultsThatItNeeds() {
         Defect defect = Defect.ACK_BEFORE_COMMIT;
