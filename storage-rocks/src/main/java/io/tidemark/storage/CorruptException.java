@@ -4,6 +4,10 @@ package io.tidemark.storage;
 public final class CorruptException extends StorageException {
     private static final long serialVersionUID = 1L;
 
+    public CorruptException(String message) {
+        super(message);
+    }
+
     public CorruptException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 public class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    StorageException(String message) {
+        super(message);
+    }
+
     public StorageException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

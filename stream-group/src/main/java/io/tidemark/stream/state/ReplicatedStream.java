@@ -2,6 +2,7 @@ package io.tidemark.stream.state;
 
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
@@ -59,6 +60,9 @@ final class ReplicatedStream {
     static @Nullable ReplicatedStream open(int stream, int maxRemoved, Reads reads) {
         Configure configured = configured(reads, stream);
         if (configured == null) {
+            if (reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.TOTALS_ROW)) != null) {
+                throw new CorruptException("stream " + stream + " has state and no config");
+            }
             return null;
         }
         ReplicatedStream opened = new ReplicatedStream(stream, maxRemoved, configured, Totals.read(reads, stream));

@@ -1,11 +1,13 @@
 package io.tidemark.stream.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.raft.AppliedEntry;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.StagedRange;
@@ -109,6 +111,16 @@ final class SharedGroupTest {
                 .containsExactly(new StreamReply.Done(), new StreamReply.Left());
 
         assertThat(Departure.isDone(store, 3)).isTrue();
+    }
+
+    @Test
+    void aStreamThatHasLostItsConfigIsNotBegunAnew() {
+        WriteBatch batch = store.batch();
+        batch.delete(StreamTables.STATE, StreamTables.stateKey(ONE, StreamTables.CONFIGURE_ROW));
+        store.write(batch);
+        machine.open(store);
+
+        assertThatThrownBy(() -> apply(configure(ONE, 9))).isInstanceOf(CorruptException.class);
     }
 
     @Test
