@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -180,7 +179,7 @@ final class CommandIntake {
         if (peers == null) {
             return noPeers(stream, config, wish);
         }
-        GroupId apart = wish.cause() == Move.Cause.WHOLE_GROUP ? null : randomGroup();
+        GroupId apart = wish.cause() == Move.Cause.WHOLE_GROUP ? null : GroupId.drawn(random);
         boolean needsGroup = apart != null
                 && image().streams().in(stream.group()).size() > 1
                 && !Set.copyOf(peers).equals(Set.copyOf(stream.peers()));
@@ -328,10 +327,6 @@ final class CommandIntake {
 
     private MetaImage image() {
         return images.get();
-    }
-
-    private GroupId randomGroup() {
-        return new GroupId(new UUID(random.nextLong(), random.nextLong()));
     }
 
     private static CompletableFuture<MetaResponse> now(MetaResponse response) {

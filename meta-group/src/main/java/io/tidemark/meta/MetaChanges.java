@@ -16,7 +16,6 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.WantedConsumer;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,7 +52,7 @@ final class MetaChanges implements MetaClient {
         return member.submit(once(
                 id,
                 new MetaCommand.CreateStream(
-                        new StreamId(id), randomGroup(), List.of(), account, config, maxStreams, null)));
+                        new StreamId(id), GroupId.drawn(random), List.of(), account, config, maxStreams, null)));
     }
 
     @Override
@@ -167,10 +166,6 @@ final class MetaChanges implements MetaClient {
     /** For a command that would do something else if it came again later. */
     private MetaCommand once(String id, MetaCommand command) {
         return new MetaCommand.Once(id, image().revision(), command);
-    }
-
-    private GroupId randomGroup() {
-        return new GroupId(new UUID(random.nextLong(), random.nextLong()));
     }
 
     private String randomId() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the meta group's last change to any of this: who acts on it names it, and is refused where it is
  *     another by then
  * @param former the group that the stream is leaving: the founders begin with what that one holds of it; null once they have
- * @param move null where no peers change, or those of a whole group do
+ * @param move null where no peers change, or those of a whole group do and haven't turned back
  */
 public record Replicas(
         List<PeerId> peers,

@@ -1,9 +1,14 @@
 package io.tidemark.raft;
 
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 
 /** A group's random identity: a group that is deleted and created again is another one. */
 public record GroupId(UUID value) {
+    public static GroupId drawn(RandomGenerator random) {
+        return new GroupId(new UUID(random.nextLong(), random.nextLong()));
+    }
+
     public static GroupId parse(String text) {
         return new GroupId(UUID.fromString(text));
     }

@@ -9,8 +9,20 @@ import java.util.List;
 
 /** The body of the requests that read messages: {@code STREAM.MSG.GET} and {@code DIRECT.GET}. */
 public final class MessageSelectorJson {
-    private static final FieldTable<Draft, Void> STRICT = fields(FieldTable.strict("JSApiMsgGetRequest"));
-    private static final FieldTable<Draft, Void> LENIENT = fields(FieldTable.lenient("JSApiMsgGetRequest"));
+    private static final FieldTable<Draft, Void> FIELDS = FieldTable.<Draft, Void>strict("JSApiMsgGetRequest")
+            .input("seq", (draft, value, place) -> draft.sequence = GoValue.unsigned(value, place))
+            .input("last_by_subj", (draft, value, place) -> draft.lastBySubject = GoValue.text(value, place))
+            .input("next_by_subj", (draft, value, place) -> draft.nextBySubject = GoValue.text(value, place))
+            .input("batch", (draft, value, place) -> draft.batch = GoValue.integer(value, place))
+            .input("max_bytes", (draft, value, place) -> draft.maxBytes = GoValue.integer(value, place))
+            .input("start_time", (draft, value, place) -> {
+                draft.startTimeNanos = GoValue.time(value);
+                draft.hasStartTime = true;
+            })
+            .input("multi_last", (draft, value, place) -> draft.multiLast = GoValue.texts(value, place))
+            .input("up_to_seq", (draft, value, place) -> draft.upToSequence = GoValue.unsigned(value, place))
+            .input("up_to_time", (draft, value, place) -> draft.upToTimeNanos = GoValue.time(value))
+            .input("no_hdr", (draft, value, place) -> draft.withoutHeaders = GoValue.flag(value, place));
 
     private MessageSelectorJson() {}
 
@@ -35,7 +47,7 @@ public final class MessageSelectorJson {
     public static Checked<MessageQuery> read(JsonBody body) {
         return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())
-                : STRICT.read(body, new Draft(), MessageSelectorJson::single);
+                : FIELDS.read(body, new Draft(), MessageSelectorJson::single);
     }
 
     /** For {@code DIRECT.GET.<stream>}. */
@@ -61,7 +73,7 @@ public final class MessageSelectorJson {
     }
 
     private static boolean reads(Bytes body, Draft draft) {
-        return LENIENT.read(new JsonBody(body, false), draft, read -> new Checked.Accepted<>(read))
+        return FIELDS.read(new JsonBody(body, false), draft, read -> new Checked.Accepted<>(read))
                 instanceof Checked.Accepted;
     }
 
@@ -89,22 +101,6 @@ public final class MessageSelectorJson {
 
     private static DirectRequest problem(DirectProblem problem) {
         return new DirectRequest.Problem(problem);
-    }
-
-    private static FieldTable<Draft, Void> fields(FieldTable<Draft, Void> table) {
-        return table.input("seq", (draft, value, place) -> draft.sequence = GoValue.unsigned(value, place))
-                .input("last_by_subj", (draft, value, place) -> draft.lastBySubject = GoValue.text(value, place))
-                .input("next_by_subj", (draft, value, place) -> draft.nextBySubject = GoValue.text(value, place))
-                .input("batch", (draft, value, place) -> draft.batch = GoValue.integer(value, place))
-                .input("max_bytes", (draft, value, place) -> draft.maxBytes = GoValue.integer(value, place))
-                .input("start_time", (draft, value, place) -> {
-                    draft.startTimeNanos = GoValue.time(value);
-                    draft.hasStartTime = true;
-                })
-                .input("multi_last", (draft, value, place) -> draft.multiLast = GoValue.texts(value, place))
-                .input("up_to_seq", (draft, value, place) -> draft.upToSequence = GoValue.unsigned(value, place))
-                .input("up_to_time", (draft, value, place) -> draft.upToTimeNanos = GoValue.time(value))
-                .input("no_hdr", (draft, value, place) -> draft.withoutHeaders = GoValue.flag(value, place));
     }
 
     /** What was read so far. */

@@ -60,7 +60,7 @@ public final class SharedGroups {
     public static Optional<Rejected> refuseAnother(MetaImage image, List<PeerId> peers, PlacementPolicy policy) {
         return carrying(policy.groupsMax(), image, peers)
                 .map(peer -> JetStreamApiError.NO_SUITABLE_PEERS.with(
-                        "no suitable peers for placement, the stream needs a Raft" + " group of its own and node "
+                        "no suitable peers for placement, the stream needs a Raft group of its own and node "
                                 + peer.node() + " is at its limit of " + policy.groupsMax()));
     }
 

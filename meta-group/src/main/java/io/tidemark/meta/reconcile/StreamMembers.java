@@ -28,7 +28,7 @@ final class StreamMembers {
             boolean removed = (phase == Healing.REMOVING || phase == Healing.RETIRING) && !ids.contains(peer);
             boolean takenIn = (phase == Healing.STAGING || phase == Healing.JOINING) && ids.contains(peer);
             // A node that was removed from the cluster drops nothing any more.
-            boolean isGone = phase == Healing.RETIRED && peer(now, peer).isEmpty();
+            boolean isGone = phase == Healing.RETIRED && !now.image().isMember(peer);
             if (removed || takenIn || isGone) {
                 steps.add(new Step.AdvanceHealing(stream, peer));
             }
@@ -89,8 +89,8 @@ final class StreamMembers {
             // One that is away, or was another store of its node, first: the others could be no majority with it.
             retiring.stream()
                     .filter(id -> !id.equals(now.self()))
-                    .min(Comparator.comparing(id ->
-                            now.live().contains(id.node()) && peer(now, id).isPresent()))
+                    .min(Comparator.comparing(
+                            id -> now.live().contains(id.node()) && now.image().isMember(id)))
                     .ifPresent(id -> next.removeIf(peer -> peer.id().equals(id)));
         }
         return next.equals(current) ? Optional.empty() : Optional.of(next);

@@ -2,7 +2,7 @@ package io.tidemark.stream.leader;
 
 import java.util.List;
 
-/** AdvisorySink as lines. */
+/** Advisories as lines. */
 record RecordingAdvisories(List<String> lines) implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {
