@@ -279,7 +279,11 @@
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <!-- The fast compiler, which is all that the server uses, makes nothing good of the other way. -->
+              <!-- A compiler lives for seconds: optimizing it costs more than it saves. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-Xms512m</arg>
+              <!-- The other way makes classes at run time, which slows each start. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile</arg>
               <arg>-Xdoclint:all,-missing</arg>
