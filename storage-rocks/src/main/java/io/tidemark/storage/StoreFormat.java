@@ -16,14 +16,15 @@ import java.util.Properties;
  *     groups hold several streams, which come and go
  * 4   subjects with one or two messages have no rows for their blocks
  * 5   moves of streams keep where they came from, and can be diverted
+ * 6  entries of streams name the rules by which they are applied
  * </pre>
  */
 public final class StoreFormat {
     /** What this build writes. */
-    public static final int CURRENT = 5;
+    public static final int CURRENT = 6;
 
     /** The oldest format whose builds understand what this build writes. */
-    private static final int LOWEST_READER = 5;
+    private static final int LOWEST_READER = 6;
 
     private static final String FILE = "format";
 

@@ -22,21 +22,21 @@ class StoreFormatTest {
     @Test
     void directoryWithoutAFormatGetsThisBuilds() throws IOException {
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=5\nlowest_reader=5\n");
+        assertThat(text()).isEqualTo("format=6\nlowest_reader=6\n");
 
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=5\nlowest_reader=5\n");
+        assertThat(text()).isEqualTo("format=6\nlowest_reader=6\n");
     }
 
     @Test
     void newerFormatIsRefusedWithBothNumbers() throws IOException {
-        Files.writeString(directory.resolve("format"), "format=9\nlowest_reader=7\n");
+        Files.writeString(directory.resolve("format"), "format=9\nlowest_reader=8\n");
 
         assertThatThrownBy(() -> StoreFormat.enter(directory))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("has format 9")
-                .hasMessageContaining("format 7 and later")
-                .hasMessageContaining("this build has format 5");
+                .hasMessageContaining("format 8 and later")
+                .hasMessageContaining("this build has format 6");
         assertThat(text()).startsWith("format=9");
     }
 

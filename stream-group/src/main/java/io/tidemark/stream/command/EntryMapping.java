@@ -29,12 +29,14 @@ import java.util.List;
 final class EntryMapping {
     private static final List<FrameOperation.Erase> ERASE_NUMBERS =
             List.of(FrameOperation.Erase.OVERWRITE, FrameOperation.Erase.UNLINK);
+    private static final List<Rules> RULES_NUMBERS = List.of(Rules.UP_TO_FORMAT_5, Rules.FORMAT_6);
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
     private EntryMapping() {}
 
     static EntryRecord write(StreamEntry entry) {
-        EntryRecord.Builder record = EntryRecord.newBuilder().setStream(entry.stream());
+        EntryRecord.Builder record =
+                EntryRecord.newBuilder().setStream(entry.stream()).setRules(RULES_NUMBERS.indexOf(entry.rules()));
         StreamCommand command = entry.command();
         switch (command.kind()) {
             case FRAME -> record.setFrame(write((StreamCommand.Frame) command));
@@ -67,7 +69,8 @@ final class EntryMapping {
     }
 
     static StreamEntry read(EntryRecord record) {
-        return new StreamEntry(record.getStream(), readCommand(record));
+        return new StreamEntry(
+                record.getStream(), readCommand(record), StoredNumbers.value(RULES_NUMBERS, record.getRules()));
     }
 
     private static StreamCommand readCommand(EntryRecord record) {

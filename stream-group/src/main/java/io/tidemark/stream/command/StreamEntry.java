@@ -8,7 +8,11 @@ import io.tidemark.storage.Bytes;
  *
  * @param stream the number that the meta group counted for the stream
  */
-public record StreamEntry(int stream, StreamCommand command) implements Command {
+public record StreamEntry(int stream, StreamCommand command, Rules rules) implements Command {
+    public StreamEntry(int stream, StreamCommand command) {
+        this(stream, command, Rules.CURRENT);
+    }
+
     @Override
     public Bytes encode() {
         return StreamCodec.encode(this);

@@ -6,6 +6,7 @@ import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
@@ -111,7 +112,9 @@ final class ReplicatedStream {
         content.subjects.dropCache();
     }
 
-    StreamReply apply(Position position, StreamCommand command, WriteBatch batch, List<StreamEffect> effects) {
+    StreamReply apply(Position position, StreamEntry entry, WriteBatch batch, List<StreamEffect> effects) {
+        StreamCommand command = entry.command();
+        content.rules = entry.rules();
         Stop stopped = stop;
         if (stopped != null && !stopped.isEndedBy(command)) {
             return refuse(position, command, stopped.rejected(), batch);
@@ -355,11 +358,12 @@ final class ReplicatedStream {
         return new StreamReply.Done();
     }
 
+    /** The row names no rules: it is the same whichever build writes it. */
     private void writeConfig(Configure command, WriteBatch batch, List<StreamEffect> effects) {
         batch.put(
                 StreamTables.STATE,
                 StreamTables.stateKey(stream, StreamTables.CONFIGURE_ROW),
-                new StreamEntry(stream, command).encode());
+                new StreamEntry(stream, command, Rules.UP_TO_FORMAT_5).encode());
         effects.add(new StreamEffect.Configured(stream));
     }
 

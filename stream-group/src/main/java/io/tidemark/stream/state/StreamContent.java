@@ -3,6 +3,7 @@ package io.tidemark.stream.state;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.Reads;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.SubjectMapper;
 import io.tidemark.stream.model.SubjectTransform;
@@ -28,6 +29,9 @@ final class StreamContent {
      */
     boolean isRemoving;
 
+    /** Those of the entry that is being applied. */
+    Rules rules = Rules.CURRENT;
+
     StreamConfig config;
     /** No message before it is left that {@code max_age} may remove. */
     long agedFrom = 1;
@@ -46,6 +50,11 @@ final class StreamContent {
         due = new DueTable(stream);
         batches = new StagedBatches(stream);
         consumers = new Consumers(stream);
+    }
+
+    /** Whether the entry that is being applied knows these rules. */
+    boolean follows(Rules wanted) {
+        return rules.isAtLeast(wanted);
     }
 
     /** Takes over what a log has left. */

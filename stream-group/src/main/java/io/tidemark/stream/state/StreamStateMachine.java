@@ -56,7 +56,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
     @Override
     public Outcome<StreamReply, StreamEffect> apply(Position position, StreamEntry entry, WriteBatch batch) {
         List<StreamEffect> effects = new ArrayList<>();
-        StreamReply reply = apply(position, entry.stream(), entry.command(), batch, effects);
+        StreamReply reply = apply(position, entry, batch, effects);
         return new Outcome<>(reply, effects);
     }
 
@@ -117,9 +117,9 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
                 .orElse(0);
     }
 
-    private StreamReply apply(
-            Position position, int number, StreamCommand command, WriteBatch batch, List<StreamEffect> effects) {
-
+    private StreamReply apply(Position position, StreamEntry entry, WriteBatch batch, List<StreamEffect> effects) {
+        int number = entry.stream();
+        StreamCommand command = entry.command();
         if (command instanceof Drop drop) {
             return drop(number, drop, batch);
         }
@@ -131,7 +131,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             return leave(position, number, batch, effects);
         }
         if (stream != null) {
-            StreamReply reply = stream.apply(position, command, batch, effects);
+            StreamReply reply = stream.apply(position, entry, batch, effects);
             streams.used(number, stream);
             return reply;
         }

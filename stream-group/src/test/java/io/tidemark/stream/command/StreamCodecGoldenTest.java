@@ -201,7 +201,7 @@ final class StreamCodecGoldenTest {
     @Test
     void everyValueKeepsItsBytes() throws IOException {
         List<String> lines = new ArrayList<>();
-        COMMANDS.forEach(command -> lines.add(hex(new StreamEntry(7, command).encode())));
+        COMMANDS.forEach(command -> lines.add(hex(new StreamEntry(7, command, Rules.UP_TO_FORMAT_5).encode())));
         REPLIES.forEach(reply -> lines.add(hex(StreamCodec.encode(reply))));
         REQUESTS.forEach(request -> lines.add(hex(request.encode())));
         RESPONSES.forEach(response -> lines.add(hex(StreamCodec.encode(response))));
@@ -262,5 +262,11 @@ final class StreamCodecGoldenTest {
 
     private static String hex(Bytes bytes) {
         return HexFormat.of().formatHex(bytes.toArray());
+    }
+
+    @Test
+    void anEntryNamesItsRules() {
+        assertThat(hex(new StreamEntry(7, new StreamCommand.Free(10), Rules.FORMAT_6).encode()))
+                .isEqualTo("3a02080aa00607a80601");
     }
 }

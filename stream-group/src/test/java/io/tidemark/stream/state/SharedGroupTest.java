@@ -131,7 +131,7 @@ final class SharedGroupTest {
             ReplicatedStream stream = Objects.requireNonNull(open.find(number, store));
             stream.apply(
                     new Position(++index, 1, 1, StreamHarness.START_NANOS + index),
-                    publish(number, "a.2").command(),
+                    publish(number, "a.2"),
                     store.batch(),
                     new ArrayList<>());
             open.used(number, stream);
