@@ -91,7 +91,7 @@ public final class StreamLeader {
         try (View view = log.localView()) {
             StreamReader reader = new StreamReader(view, stream);
             blocks = new HeldBlocks(ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
-            if (reader.isRemoving()) {
+            if (reader.needsFreeing()) {
                 retention.free();
             }
             retention.dueAt(reader.nextDueAtNanos(), nowNanos);

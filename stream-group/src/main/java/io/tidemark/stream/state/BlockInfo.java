@@ -154,11 +154,6 @@ record BlockInfo(
         return liveBytes < SMALL_BYTES;
     }
 
-    /** Most of it is gone: worth writing anew. */
-    boolean isMostlyDead() {
-        return live() < count / 4.0;
-    }
-
     int live() {
         return count - deleted.cardinality();
     }

@@ -144,6 +144,9 @@ final class BlockLog {
         if (Long.compareUnsigned(count, totals.messages) >= 0) {
             return totals.firstSequence;
         }
+        if (!totals.hasGaps() && !totals.mayOverlap()) {
+            return totals.lastSequence - count + 1;
+        }
         return count <= totals.messages / 2
                 ? newestFromTheEnd(reads, count)
                 : oldestFromTheStart(reads, totals.messages - count);
@@ -260,7 +263,11 @@ final class BlockLog {
     /** The blocks from the one that holds the sequence on. Close it. */
     Blocks from(Reads reads, long sequence) {
         BlockInfo first = holding(reads, sequence);
-        long start = first == null ? sequence : first.firstSequence();
+        return startingFrom(reads, first == null ? sequence : first.firstSequence());
+    }
+
+    /** The blocks that start at or after the sequence. Close it. */
+    Blocks startingFrom(Reads reads, long start) {
         return new Blocks(
                 reads.scan(BLOCK_INFO, key(start), StreamTables.prefix(stream).prefixEnd()));
     }

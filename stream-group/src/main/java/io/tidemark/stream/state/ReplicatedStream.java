@@ -140,7 +140,7 @@ final class ReplicatedStream {
             case LEAVE, DROP ->
                 throw new IllegalArgumentException(command.kind() + " is the group's, not the stream's");
         };
-        if (Tidying.isNeeded(content)) {
+        if (Tidying.isNeeded(content) || content.totals.mayOverlap()) {
             effects.add(new StreamEffect.FreeNeeded(stream));
         }
         return reply;
@@ -452,6 +452,11 @@ final class ReplicatedStream {
 
     private StreamReply free(Position position, Free command, WriteBatch batch, List<StreamEffect> effects) {
         int limit = Math.min(command.limit(), content.maxRemoved);
+        if (content.totals.mayOverlap() && content.follows(Rules.FORMAT_6)) {
+            new Overlaps(content, position, batch).proceed(limit);
+            effects.add(new StreamEffect.FreeNeeded(stream));
+            return new StreamReply.Done();
+        }
         long expireAtNanos = content.totals.expireAtNanos;
         if (expireAtNanos > 0) {
             expire(position, expireAtNanos, limit, batch, effects);

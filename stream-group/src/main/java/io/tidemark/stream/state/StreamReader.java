@@ -69,9 +69,9 @@ public final class StreamReader {
         return totals().metaRevision;
     }
 
-    /** True where something that a command began to remove is still there: {@code Free} goes on with it. */
-    public boolean isRemoving() {
-        return Unfinished.isLeft(reads, stream);
+    /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
+    public boolean needsFreeing() {
+        return Unfinished.isLeft(reads, stream) || totals().mayOverlap();
     }
 
     public long createdAtNanos() {

@@ -1,14 +1,11 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.raft.Position;
-import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.command.Rules;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Writes blocks anew that are mostly dead, and merges small neighbours, so that a stream takes about as much room as its
@@ -18,9 +15,6 @@ import java.util.TreeMap;
 final class Tidying {
     /** So much may be dead, however little lives. */
     private static final long MIN_DEAD_BYTES_PER_STEP = 1600;
-
-    /** So many sequences without a message are bridged within a block: each costs an empty record. */
-    private static final int MAX_GAP = 16;
 
     private static final int MAX_BLOCK_BYTES = 256 << 10;
 
@@ -56,6 +50,9 @@ final class Tidying {
         if (!isNeeded(content)) {
             return false;
         }
+        if (content.follows(Rules.FORMAT_6)) {
+            totals.checkedTo = Totals.ALL_CHECKED;
+        }
         if (totals.tidyFrom == 0) {
             totals.tidyFrom = isMuchDead(content) ? totals.firstSequence : totals.mergedTo + 1;
             totals.tidyTo = totals.lastSequence;
@@ -89,7 +86,7 @@ final class Tidying {
                 }
                 if (looked++ >= limit || moved >= limit || bytes >= Removal.MAX_READ) {
                     next = info.firstSequence();
-                } else if (info.isSmall() || info.isMostlyDead()) {
+                } else if (info.isSmall() || isMostlyDead(info)) {
                     if (!group.takes(info)) {
                         groups.add(group);
                         group = new Group();
@@ -97,16 +94,28 @@ final class Tidying {
                     group.add(info);
                     moved += info.live();
                     bytes += info.liveBytes() + info.deadBytes();
+                } else if (content.follows(Rules.FORMAT_6)) {
+                    groups.add(group);
+                    group = new Group();
                 }
             }
         }
         groups.add(group);
-        groups.stream().filter(Group::isWorthIt).forEach(each -> rewrite(each.blocks));
+        Rewriting rewriting = new Rewriting(content, position, batch);
+        groups.stream()
+                .filter(Group::isWorthIt)
+                .forEach(each -> rewriting.rewrite(each.blocks, Collections.emptyNavigableSet()));
         return next;
     }
 
+    /** Most of its messages are gone, or most of its bytes: worth writing anew. */
+    private boolean isMostlyDead(BlockInfo info) {
+        return info.live() < info.count() / 4.0
+                || content.follows(Rules.FORMAT_6) && info.deadBytes() > 3 * info.liveBytes();
+    }
+
     /** Neighbours that become one block, or a few. */
-    private static final class Group {
+    private final class Group {
         private final List<BlockInfo> blocks = new ArrayList<>();
         private long bytes;
         private long lastLive;
@@ -114,7 +123,7 @@ final class Tidying {
         boolean takes(BlockInfo next) {
             return blocks.isEmpty()
                     || bytes + next.liveBytes() <= MAX_BLOCK_BYTES
-                            && next.nextLive(next.firstSequence()) - lastLive <= MAX_GAP;
+                            && next.nextLive(next.firstSequence()) - lastLive <= Rewriting.MAX_GAP;
         }
 
         void add(BlockInfo next) {
@@ -124,76 +133,7 @@ final class Tidying {
         }
 
         boolean isWorthIt() {
-            return blocks.size() > 1 || blocks.size() == 1 && blocks.get(0).isMostlyDead();
+            return blocks.size() > 1 || blocks.size() == 1 && isMostlyDead(blocks.get(0));
         }
-    }
-
-    /** A live message on its way into another block. */
-    private record Moved(long sequence, long timeNanos, boolean isAgeless, long bytes, Bytes subject, Bytes record) {}
-
-    private void rewrite(List<BlockInfo> blocks) {
-        List<Moved> run = new ArrayList<>();
-        List<List<Moved>> runs = new ArrayList<>();
-        for (BlockInfo info : blocks) {
-            for (Moved message : takeOut(info)) {
-                if (!run.isEmpty() && message.sequence - run.get(run.size() - 1).sequence > MAX_GAP) {
-                    runs.add(run);
-                    run = new ArrayList<>();
-                }
-                run.add(message);
-            }
-        }
-        runs.add(run);
-        runs.forEach(this::write);
-    }
-
-    /** Takes a block away; returns what is alive of it. */
-    private List<Moved> takeOut(BlockInfo info) {
-        List<Moved> alive = new ArrayList<>();
-        Map<Bytes, Bytes> subjects = new TreeMap<>();
-        MessageBlock.Walk walk =
-                content.blocks.block(batch, info.firstSequence()).walk();
-        while (walk.next()) {
-            long sequence = info.firstSequence() + walk.index();
-            if (info.isAlive(sequence)) {
-                Bytes subject = subjects.computeIfAbsent(walk.subjectBytes(), key -> Bytes.wrap(key.toArray()));
-                alive.add(new Moved(
-                        sequence,
-                        walk.timeNanos(info.timeNanos()),
-                        info.ageless().get(walk.index()),
-                        Limits.messageBytes(
-                                content.config.storage(), walk.subjectSize(), walk.headerSize(), walk.payloadSize()),
-                        subject,
-                        walk.record()));
-            }
-        }
-        subjects.values().forEach(subject -> content.subjects.drop(batch, subject, info.firstSequence()));
-        content.blocks.drop(batch, info);
-        totals.deadBytes -= info.deadBytes();
-        return alive;
-    }
-
-    private void write(List<Moved> run) {
-        long first = run.get(0).sequence;
-        MessageBlock.Builder builder = new MessageBlock.Builder(1024);
-        BitSet gaps = new BitSet();
-        BitSet ageless = new BitSet();
-        Map<Bytes, BitSet> bySubject = new TreeMap<>();
-        long bytes = 0;
-        for (Moved message : run) {
-            int offset = (int) (message.sequence - first);
-            while (builder.count() < offset) {
-                gaps.set(builder.count());
-                builder.add(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY).at(message.timeNanos);
-            }
-            builder.addRecord(message.record).at(message.timeNanos);
-            ageless.set(offset, message.isAgeless);
-            bySubject.computeIfAbsent(message.subject, unused -> new BitSet()).set(offset);
-            bytes += message.bytes;
-        }
-        MessageBlock block = builder.build();
-        BlockInfo info = BlockInfo.of(first, bytes, block, ageless, position).without(gaps, 0);
-        content.blocks.append(batch, info, block);
-        bySubject.forEach((subject, offsets) -> content.subjects.move(batch, subject, first, offsets));
     }
 }

@@ -17,7 +17,11 @@ import java.util.List;
  * <p>{@code firstSequence} is the first live message's, or {@code lastSequence} + 1 where there is none.
  */
 final class Totals {
-    private static final int VERSION = 2;
+    /** Version 3 is written where version 2 isn't enough. */
+    private static final int VERSION = 3;
+
+    /** For {@link #checkedTo}: no two blocks overlap. */
+    static final long ALL_CHECKED = Long.MAX_VALUE;
 
     long messages;
     long bytes;
@@ -48,6 +52,10 @@ final class Totals {
     long tidyTo;
     /** Up to here small neighbours are merged. */
     long mergedTo;
+    /** Blocks that start below it are known to enclose no other one. */
+    long checkedTo;
+    /** All blocks below it went at once, see {@link Cut}: what the subjects' index still says of them doesn't count. */
+    long cutAt;
     /** The message id of the last message stored; empty where it had none. */
     Bytes lastMessageId = Bytes.EMPTY;
 
@@ -88,14 +96,19 @@ final class Totals {
             totals.tidyTo = reader.varint();
             totals.mergedTo = reader.varint();
         }
+        if (version >= 3) {
+            totals.checkedTo = reader.varint();
+            totals.cutAt = reader.varint();
+        }
         totals.lastMessageId = reader.rest();
         return totals;
     }
 
     void write(WriteBatch batch, int stream) {
         holdsOthers &= messages > 0;
-        Bytes value = new BytesWriter(64)
-                .u8(VERSION)
+        boolean isPlain = checkedTo == 0 && cutAt == 0;
+        BytesWriter row = new BytesWriter(96)
+                .u8(isPlain ? 2 : VERSION)
                 .varint(messages)
                 .varint(bytes)
                 .varint(firstSequence)
@@ -113,9 +126,11 @@ final class Totals {
                 .varint(smallBlocks)
                 .varint(tidyFrom)
                 .varint(tidyTo)
-                .varint(mergedTo)
-                .bytes(lastMessageId)
-                .toBytes();
+                .varint(mergedTo);
+        if (!isPlain) {
+            row.varint(checkedTo).varint(cutAt);
+        }
+        Bytes value = row.bytes(lastMessageId).toBytes();
         batch.put(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.TOTALS_ROW), value);
     }
 
@@ -141,6 +156,11 @@ final class Totals {
                 && others.stream()
                         .map(Subject::new)
                         .allMatch(other -> subjects.stream().anyMatch(subject -> subject.covers(other)));
+    }
+
+    /** Builds up to format 5 merged small blocks around a large one, so that the new block enclosed it. */
+    boolean mayOverlap() {
+        return (mergedTo > 0 || tidyFrom > 0) && checkedTo != ALL_CHECKED;
     }
 
     boolean hasGaps() {

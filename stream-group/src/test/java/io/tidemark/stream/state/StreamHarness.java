@@ -11,6 +11,7 @@ import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
@@ -47,6 +48,7 @@ final class StreamHarness {
     private long metaRevision;
     private boolean freeNeeded;
     long timeNanos = START_NANOS;
+    Rules rules = Rules.CURRENT;
 
     StreamHarness() {
         this(10_000);
@@ -60,7 +62,7 @@ final class StreamHarness {
     }
 
     StreamReply apply(StreamCommand command) {
-        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command));
+        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command, rules));
     }
 
     StreamReply apply(Position position, StreamEntry entry) {

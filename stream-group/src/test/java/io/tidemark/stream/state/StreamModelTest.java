@@ -142,7 +142,8 @@ final class StreamModelTest {
             String id = random.nextInt(4) == 0 ? "id" + random.nextInt(5) : "";
             String rollup = random.nextInt(20) == 0 ? random.nextBoolean() ? "sub" : "all" : "";
             String subject = random.nextInt(15) == 0 ? "elsewhere" : SUBJECTS.get(random.nextInt(SUBJECTS.size()));
-            messages.add(new NaiveMessage(0, 0, subject, id, rollup, "x".repeat(random.nextInt(30))));
+            messages.add(new NaiveMessage(
+                    0, 0, subject, id, rollup, "x".repeat(random.nextInt(25) == 0 ? 33_000 : random.nextInt(30))));
         }
         return messages;
     }

@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Table;
+import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
+import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.model.SubjectFilter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a stream stores is about as much as its messages. */
 final class TidyingTest {
     private static final int PAYLOAD = 200;
+    private static final int MIXED = 300;
 
     private final StreamHarness stream = new StreamHarness(100);
 
@@ -53,6 +58,65 @@ final class TidyingTest {
         assertThat(stream.reader().find(1000))
                 .extracting(StoredMessage::timeNanos)
                 .isEqualTo(StreamHarness.START_NANOS + 1000 * StreamHarness.SECOND);
+    }
+
+    @Test
+    void smallBlocksAreNotMergedAroundALargeOne() {
+        publishMixedSizes();
+        assertAllAreFoundInOrder();
+    }
+
+    @Test
+    void blocksThatAnEarlierBuildMergedAroundOthersAreSplit() {
+        stream.rules = Rules.UP_TO_FORMAT_5;
+        publishMixedSizes();
+        assertThat(stream.reader().find(3)).isNull();
+        assertThat(stream.reader().needsFreeing()).isTrue();
+
+        stream.rules = Rules.CURRENT;
+        stream.free();
+
+        assertAllAreFoundInOrder();
+        assertThat(stream.reader().needsFreeing()).isFalse();
+    }
+
+    @Test
+    void aSmallMessageDoesNotKeepItsLargeNeighbour() {
+        stream.apply(stream.nextConfigure(Configs.of("S")));
+        MessageBlock.Builder block = new MessageBlock.Builder(1024);
+        add(block, "b");
+        stream.append(block.add(Bytes.utf8("b"), Bytes.EMPTY, Bytes.wrap(new byte[900_000]))
+                .build());
+
+        stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.UNLINK));
+        stream.free();
+
+        assertThat(stored(StreamTables.BLOCKS)).isLessThan(2 * PAYLOAD);
+    }
+
+    private void publishMixedSizes() {
+        stream.apply(stream.nextConfigure(Configs.of("S")));
+        for (int sequence = 1; sequence <= MIXED; sequence++) {
+            byte[] payload = new byte[sequence % 7 == 2 ? 40_000 : PAYLOAD];
+            stream.append(new MessageBlock.Builder(1024)
+                    .add(Bytes.utf8("b"), Bytes.EMPTY, Bytes.wrap(payload))
+                    .build());
+            stream.apply(new StreamCommand.Free(100));
+        }
+    }
+
+    private void assertAllAreFoundInOrder() {
+        for (String filter : List.of("", "b")) {
+            try (MessageCursor messages = stream.reader().scan(SubjectFilter.of(filter), 1)) {
+                for (long sequence = 1; sequence <= MIXED; sequence++) {
+                    assertThat(stream.reader().find(sequence))
+                            .as("message %d", sequence)
+                            .isNotNull();
+                    assertThat(messages.next()).isTrue();
+                    assertThat(messages.message().sequence()).isEqualTo(sequence);
+                }
+            }
+        }
     }
 
     private static void add(MessageBlock.Builder block, String subject) {
