@@ -5,6 +5,7 @@ import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.Deletions.Span;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,7 @@ final class Reclaimer implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 10_000;
     private static final long LOOK_MILLIS = 15_000;
+    private static final long SPARED_GARBAGE_BYTES = 16 << 20;
 
     private final Database database;
     private final ScheduledExecutorService thread =
@@ -113,6 +115,11 @@ final class Reclaimer implements AutoCloseable {
             for (Span span : ranges) {
                 compact(span);
             }
+            for (Table table : database.tables()) {
+                if (!closed.get() && isMostlyGarbage(table)) {
+                    rewrite(table);
+                }
+            }
         } catch (RocksDBException | StorageException e) {
             if (!closed.get()) {
                 LOG.warn(
@@ -142,10 +149,7 @@ final class Reclaimer implements AutoCloseable {
         try {
             for (Table table : database.tables()) {
                 if (table.values() == Table.Values.LARGE && !closed.get()) {
-                    LOG.info("large values are written anew, to free what was deleted before table={}", table.name());
-                    collectFrom(table, 1);
-                    database.rocks().compactRange(database.family(table), null, null, whole);
-                    collectFrom(table, Database.BLOB_COLLECTION_AGE_CUTOFF);
+                    rewrite(table);
                 }
             }
             if (!closed.get()) {
@@ -158,6 +162,27 @@ final class Reclaimer implements AutoCloseable {
         } catch (IllegalStateException e) {
             LOG.debug("the store was closed; the next start tries again", e);
         }
+    }
+
+    private void rewrite(Table table) throws RocksDBException {
+        LOG.info("large values are written anew, to free what was deleted before table={}", table.name());
+        collectFrom(table, 1);
+        try {
+            database.rocks().compactRange(database.family(table), null, null, whole);
+        } finally {
+            collectFrom(table, Database.BLOB_COLLECTION_AGE_CUTOFF);
+        }
+    }
+
+    /**
+     * Values that were written at the same time share files, which one that lives keeps whole. True where writing all anew
+     * frees more than it writes, and the disk has room for it.
+     */
+    private boolean isMostlyGarbage(Table table) throws RocksDBException {
+        long garbage = database.rocks().getLongProperty(database.family(table), "rocksdb.live-blob-file-garbage-size");
+        long alive = database.rocks().getLongProperty(database.family(table), "rocksdb.live-blob-file-size") - garbage;
+        return garbage > alive + SPARED_GARBAGE_BYTES
+                && new File(database.rocks().getName()).getUsableSpace() > 2 * alive;
     }
 
     /** @param ageCutoff the share of the files, oldest first, whose values a compaction moves to new ones */

@@ -110,13 +110,17 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     private void fill(String owner, int megabytes) {
-        GroupStore group = store.open(owner);
         for (int i = 0; i < megabytes; i++) {
-            WriteBatch batch = group.batch();
-            batch.put(LARGE, Bytes.wrap(new byte[] {(byte) i}), Bytes.wrap(new byte[1 << 20]));
-            group.write(batch);
+            put(owner, i, 1 << 20);
         }
         store.flush();
+    }
+
+    private void put(String owner, int key, int bytes) {
+        GroupStore group = store.open(owner);
+        WriteBatch batch = group.batch();
+        batch.put(LARGE, Bytes.wrap(new byte[] {(byte) key}), Bytes.wrap(new byte[bytes]));
+        group.write(batch);
     }
 
     private long megabytesOnDisk() {
@@ -209,5 +213,20 @@ class RocksStoreTest extends StoreContractTest {
         }
         view.close();
         assertThat(count).isEqualTo(20);
+    }
+
+    @Test
+    void destroyedRangeGivesItsSpaceBackWhereAnotherSharesItsFiles() {
+        fill("old", 1);
+        for (int i = 0; i < 40; i++) {
+            put("small", i, 1000);
+            put("large", i, 1 << 20);
+        }
+        store.flush();
+
+        store.destroy("large");
+
+        awaitDisk(5);
+        assertThat(store.open("small").get(LARGE, Bytes.wrap(new byte[] {7}))).isEqualTo(Bytes.wrap(new byte[1000]));
     }
 }
