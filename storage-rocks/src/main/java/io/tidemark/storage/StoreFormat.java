@@ -16,7 +16,7 @@ import java.util.Properties;
  *     groups hold several streams, which come and go
  * 4   subjects with one or two messages have no rows for their blocks
  * 5   moves of streams keep where they came from, and can be diverted
- * 6  entries of streams name the rules by which they are applied
+ * 6  entries of streams name the rules by which they are applied; the subjects' index may name blocks that were cut off
  * </pre>
  */
 public final class StoreFormat {

@@ -28,18 +28,17 @@ import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StoreLimits;
 import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamGroups implements LocalStreams {
     private static final int MAX_SUBJECTS = 100_000;
+    /** A longer list of deleted sequences is more than a client's connection holds. */
+    private static final int MAX_DELETED = 5_000_000;
 
     private final GroupRuntime runtime;
     private final BlockCache blocks = BlockCache.ofHeap();
@@ -300,8 +301,7 @@ public final class StreamGroups implements LocalStreams {
                                             describe.stream(),
                                             view -> describe(view, group, describe, leader.consumerCount(view))),
                                     runtime.pool()))
-                    .thenCompose(
-                            status -> withOrigins(hosted, describe.stream(), (StreamResponse.StreamStatus) status));
+                    .thenCompose(response -> withOrigins(hosted, describe.stream(), response));
         }
         if (request instanceof DescribeConsumers describe) {
             return applied(hosted, group, describe.stream(), describe.atLeastRevision())
@@ -360,7 +360,7 @@ public final class StreamGroups implements LocalStreams {
     }
 
     private StreamResponse messages(Reads reads, ReadMessages read) {
-        StreamReader reader = new StreamReader(reads, read.stream(), blocks);
+        StreamReader reader = StreamReader.forClients(reads, read.stream(), blocks);
         StreamResponse.Messages found = new MessageReads(reader, read.selector()).read();
         if (found.lastSequence() == 0 && reader.config() == null) {
             // It may have left and been dropped before this node's image says so.
@@ -441,30 +441,31 @@ public final class StreamGroups implements LocalStreams {
         if (config == null) {
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + request.stream() + " isn't configured yet");
         }
-        SortedMap<String, Long> subjects = request.subjectsFilter() == null
-                ? new TreeMap<>()
-                : reader.subjectCounts(SubjectFilter.of(request.subjectsFilter()));
-        Map<String, Long> page = new LinkedHashMap<>();
-        subjects.entrySet().stream()
-                .skip(request.subjectsOffset())
-                .limit(MAX_SUBJECTS)
-                .forEach(entry -> page.put(entry.getKey(), entry.getValue()));
+        StreamState state = reader.state();
+        if (request.deletedDetails() && state.deletedCount() > MAX_DELETED) {
+            return new StreamResponse.Refused(JetStreamApiError.STORE_FAILED.with("deleted_details lists at most "
+                    + MAX_DELETED + " sequences, and " + state.deletedCount() + " are deleted"));
+        }
+        StreamReader.SubjectPage subjects = request.subjectsFilter() == null
+                ? new StreamReader.SubjectPage(new TreeMap<>(), 0)
+                : reader.subjectCounts(
+                        SubjectFilter.of(request.subjectsFilter()), request.subjectsOffset(), MAX_SUBJECTS);
         return new StreamResponse.StreamStatus(
                 config,
                 reader.createdAtNanos(),
-                reader.state(),
+                state,
                 consumers,
                 request.deletedDetails() ? reader.deleted() : List.of(),
-                page,
-                subjects.size(),
+                subjects.counts(),
+                subjects.total(),
                 group.status());
     }
 
     /** Only the leader knows how far it is with copying others. */
-    private static CompletableFuture<StreamResponse> withOrigins(
-            HostedGroup hosted, int stream, StreamResponse.StreamStatus status) {
-        if (status.config().origins().isEmpty()) {
-            return CompletableFuture.completedFuture(status);
+    private static CompletableFuture<StreamResponse> withOrigins(HostedGroup hosted, int stream, StreamResponse found) {
+        if (!(found instanceof StreamResponse.StreamStatus status)
+                || status.config().origins().isEmpty()) {
+            return CompletableFuture.completedFuture(found);
         }
         CompletableFuture<StreamResponse> response = new CompletableFuture<>();
         hosted.withLeader(stream, leader -> response.complete(leader == null ? status : status.with(leader.origins())));

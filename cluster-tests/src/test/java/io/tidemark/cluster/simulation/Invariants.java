@@ -385,7 +385,7 @@ final class Invariants implements RaftObserver {
                 count++;
             }
         }
-        long bySubject = reader.subjectCounts(SubjectFilter.ALL).values().stream()
+        long bySubject = reader.subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE).counts().values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
         if (reader.state().messages() != count || bySubject != count) {

@@ -4,6 +4,7 @@ import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.state.ReadBlocks;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public final class BlockCache implements ReadBlocks {
     private final long maxBytes;
     /** Guards itself and {@code bytes}. In the order of their last use. */
     private final LinkedHashMap<Object, Held> blocks = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The size of the messages that consumers hold until the log has recorded their deliveries. */
+    private final AtomicLong lent = new AtomicLong();
 
     private long bytes;
 
@@ -71,6 +75,16 @@ public final class BlockCache implements ReadBlocks {
                 dropped.block = null;
             }
         }
+    }
+
+    /** Consumers hold so many bytes more, or fewer. */
+    void lend(long change) {
+        lent.addAndGet(change);
+    }
+
+    /** Whether consumers hold half as much as the cache may. */
+    boolean isLentOut() {
+        return lent.get() > maxBytes / 2;
     }
 
     void used(Held held) {

@@ -4,7 +4,9 @@ import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.state.ConsumerPosition;
+import io.tidemark.stream.state.ConsumerReader;
 import io.tidemark.stream.state.ConsumerSnapshot;
+import io.tidemark.stream.state.Unsettled;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer as its clients see it. */
@@ -12,17 +14,14 @@ final class ConsumerDescription {
     private ConsumerDescription() {}
 
     /** {@code service} is null where the leader doesn't serve the consumer yet. */
-    static ConsumerStatus of(ConsumerSnapshot recorded, @Nullable ConsumerService service, RunView view) {
+    static ConsumerStatus of(
+            ConsumerReader reader, ConsumerSnapshot recorded, @Nullable ConsumerService service, RunView view) {
         ConsumerSnapshot snapshot = service == null ? recorded : service.given(recorded);
         ConsumerPosition position = snapshot.position();
-        long redelivered = snapshot.pending().stream()
-                .filter(delivery -> delivery.count() > 1)
-                .count();
+        Unsettled unsettled = reader.unsettled(snapshot.id(), position);
         long ackPending = snapshot.config().ackPolicy() == AckPolicy.FLOW_CONTROL
                 ? position.deliveredConsumer() - position.floorConsumer()
-                : snapshot.pending().stream()
-                        .filter(delivery -> delivery.count() > 0)
-                        .count();
+                : unsettled.delivered();
         return new ConsumerStatus(
                 snapshot.id(),
                 snapshot.config(),
@@ -34,7 +33,7 @@ final class ConsumerDescription {
                 position.floorStream(),
                 position.ackedAtNanos(),
                 ackPending,
-                snapshot.config().maxDeliver() == 1 ? 0 : redelivered,
+                snapshot.config().maxDeliver() == 1 ? 0 : unsettled.redelivered(),
                 service == null ? 0 : service.numWaiting(),
                 service == null ? 0 : service.numPending(view),
                 service != null && service.isPushBound(),

@@ -324,7 +324,7 @@ abstract class ConsumerService {
             return;
         }
         int budget = MAX_PER_RUN;
-        while (budget > 0 && serveOne(view, nowNanos)) {
+        while (budget > 0 && (hasTaker() && source.skipDoomed(view) || serveOne(view, nowNanos))) {
             budget--;
         }
         hasMore |= budget == 0;

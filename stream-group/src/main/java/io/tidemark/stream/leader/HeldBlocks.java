@@ -22,6 +22,7 @@ final class HeldBlocks {
     private final TreeMap<Long, Block> blocks = new TreeMap<>();
     private final Removals removals = new Removals();
     private @Nullable Block recent;
+    private boolean mayHoldDoomed = true;
     private long last;
     private int sweptAbove = MIN_SWEPT;
 
@@ -55,6 +56,22 @@ final class HeldBlocks {
             blocks.values().removeIf(each -> each.held.block() == null);
             sweptAbove = Math.max(MIN_SWEPT, 2 * blocks.size());
         }
+    }
+
+    /** A command has left something to later ones. */
+    void unfinished() {
+        mayHoldDoomed = true;
+    }
+
+    /** Whether some messages are still found although they are removed for clients. */
+    boolean holdsDoomed(RunView view) {
+        mayHoldDoomed = mayHoldDoomed && !view.reader().doomed().isEmpty();
+        return mayHoldDoomed;
+    }
+
+    /** The cache that all streams of the node share. */
+    BlockCache cache() {
+        return cache;
     }
 
     Removals removals() {

@@ -17,7 +17,8 @@ final class MessageSource {
     /** Where more than this is left, a delivery may tell a number that was counted some deliveries ago. */
     private static final long MIN_ROUGH = 1000;
 
-    private static final int MAX_ROUGH_DELIVERIES = 64;
+    /** A count costs more the more is left, so it does for this part of them. */
+    private static final int ROUGH_SHARE = 16;
 
     private final HeldBlocks blocks;
     private final long snapshotLast;
@@ -38,7 +39,8 @@ final class MessageSource {
     /** Removals that the count knows. */
     private long knownRemovals;
 
-    private int roughDeliveries = MAX_ROUGH_DELIVERIES;
+    /** So many more deliveries may tell the last count. */
+    private long roughLeft;
 
     MessageSource(HeldBlocks blocks, SubjectFilter filter, long snapshotLast) {
         this.blocks = blocks;
@@ -53,7 +55,7 @@ final class MessageSource {
         ahead.clear();
         isAtEnd = false;
         isCounted = false;
-        roughDeliveries = MAX_ROUGH_DELIVERIES;
+        roughLeft = 0;
         snapshot = cursor <= snapshotLast
                 ? SequenceList.of(view.reader().lastOfEach(filter, snapshotLast, Integer.MAX_VALUE - 1), cursor)
                 : SequenceList.EMPTY;
@@ -103,12 +105,22 @@ final class MessageSource {
         return !ahead.isEmpty();
     }
 
+    /** Passes over the next message where it is removed for clients; returns whether it was. */
+    boolean skipDoomed(RunView view) {
+        StoredMessage next = blocks.holdsDoomed(view) ? peek(view) : null;
+        if (next == null || !view.reader().doomed().includes(next)) {
+            return false;
+        }
+        take();
+        return true;
+    }
+
     /** Takes what {@link #peek} showed. */
     void take() {
         long taken = ahead.first();
         ahead.removeFirst();
         cursor = taken + 1;
-        roughDeliveries++;
+        roughLeft--;
         if (taken <= countedUpTo) {
             numPending = Math.max(0, numPending - 1);
         }
@@ -116,7 +128,7 @@ final class MessageSource {
 
     /** How many matching messages are left to give; where there are many, it may be a little behind. */
     long roughlyPending(RunView view) {
-        return numPending > MIN_ROUGH && roughDeliveries < MAX_ROUGH_DELIVERIES ? numPending : numPending(view);
+        return numPending > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
     }
 
     /** How many matching messages are left to give. */
@@ -126,7 +138,7 @@ final class MessageSource {
             numPending = snapshot.countFrom(cursor) + reader.count(filter, Math.max(cursor, snapshotLast + 1));
             countedUpTo = Math.max(blocks.last(), reader.lastSequence());
             counted();
-            roughDeliveries = 0;
+            roughLeft = numPending / ROUGH_SHARE;
         }
         return numPending;
     }

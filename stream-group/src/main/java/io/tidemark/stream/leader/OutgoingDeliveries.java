@@ -11,16 +11,31 @@ import java.util.List;
 
 /**
  * What one consumer is about to deliver and the log hasn't recorded yet, in order: first it waits here, then it is on its way.
- * Bounded by number and by bytes.
+ * Bounded by number and by bytes, also together with all other consumers of the node.
  */
 final class OutgoingDeliveries {
     private static final int MAX = 2048;
     private static final long MAX_BYTES = 8 << 20;
+    /** Each consumer may hold this much, whatever the others do. */
+    private static final long MIN_BYTES = 16 << 10;
 
     private final ArrayDeque<Planned> waiting = new ArrayDeque<>();
+    private final BlockCache cache;
     private int deliveries;
     private long bytes;
     private int withdrawals;
+    private boolean isClosed;
+
+    OutgoingDeliveries(BlockCache cache) {
+        this.cache = cache;
+    }
+
+    /** The consumer isn't served any more: nothing of it counts for the node. */
+    void close() {
+        cache.lend(-bytes);
+        bytes = 0;
+        isClosed = true;
+    }
 
     void add(Planned element) {
         waiting.addLast(element);
@@ -38,8 +53,10 @@ final class OutgoingDeliveries {
             return;
         }
         deliveries += by;
-        if (element instanceof ToClient delivery) {
-            bytes += by * sizeOf(delivery.message());
+        if (element instanceof ToClient delivery && !isClosed) {
+            long change = by * sizeOf(delivery.message());
+            bytes += change;
+            cache.lend(change);
         }
     }
 
@@ -59,7 +76,7 @@ final class OutgoingDeliveries {
 
     /** No more is to be added for now. */
     boolean isFull() {
-        return deliveries >= MAX || bytes >= MAX_BYTES;
+        return deliveries >= MAX || bytes >= (cache.isLentOut() ? MIN_BYTES : MAX_BYTES);
     }
 
     /** No delivery waits or is on its way. */

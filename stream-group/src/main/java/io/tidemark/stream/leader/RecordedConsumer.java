@@ -44,7 +44,8 @@ final class RecordedConsumer extends ConsumerService {
     private final HeldSettlements settlements = new HeldSettlements();
     private final PreparedDeliveries prepared = new PreparedDeliveries();
     private final Acknowledgements acks = new Acknowledgements(pending, settlements, scope, config, client);
-    private final OutgoingDeliveries outgoing = new OutgoingDeliveries();
+    private final OutgoingDeliveries outgoing =
+            new OutgoingDeliveries(scope.blocks().cache());
 
     /** Only the oldest pending message of each subject is with a client. */
     private boolean ordersSubjects;
@@ -159,6 +160,12 @@ final class RecordedConsumer extends ConsumerService {
     @Override
     void showIn(SequenceHolders<ConsumerService> holders) {
         pending.showIn(holders, this);
+    }
+
+    @Override
+    void stop(String status) {
+        super.stop(status);
+        outgoing.close();
     }
 
     @Override
@@ -359,7 +366,7 @@ final class RecordedConsumer extends ConsumerService {
                 && config.maxDeliver() != 1
                 && !pace.holdsBack();
         int missing = mayWait && pending.nextDue() == null ? prepared.missing(nowNanos) : 0;
-        while (missing > 0 && !isFull()) {
+        while (missing > 0 && !isFull() && !outgoing.isFull() && !scope.blocks().holdsDoomed(view)) {
             StoredMessage message = source.peek(view);
             if (message == null || client.bytesOf(message, "") > MAX_PREPARED_BYTES) {
                 return;

@@ -227,6 +227,7 @@ public final class StreamLeader {
                 deadLetters.waits(waits.target(), waits.lost());
             }
         } else if (effect instanceof StreamEffect.FreeNeeded) {
+            blocks.unfinished();
             retention.free();
         } else if (effect instanceof StreamEffect.DueAt due) {
             retention.dueAt(due.atNanos(), nowNanos);
@@ -427,16 +428,17 @@ public final class StreamLeader {
         List<ConsumerStatus> statuses = new ArrayList<>();
         try (RunView local = new RunView(log, stream)) {
             ConsumerReader reader = new ConsumerReader(view, stream);
-            if (names.isEmpty()) {
-                reader.all()
-                        .forEach(snapshot ->
-                                statuses.add(ConsumerDescription.of(snapshot, consumers.find(snapshot.id()), local)));
-            }
+            List<String> ids = names.isEmpty() ? reader.ids() : new ArrayList<>();
             for (String name : names) {
                 ConsumerService service = consumers.named(name);
-                ConsumerSnapshot snapshot = service == null ? null : reader.find(service.id());
+                if (service != null) {
+                    ids.add(service.id());
+                }
+            }
+            for (String id : ids) {
+                ConsumerSnapshot snapshot = reader.outline(id);
                 if (snapshot != null) {
-                    statuses.add(ConsumerDescription.of(snapshot, consumers.find(snapshot.id()), local));
+                    statuses.add(ConsumerDescription.of(reader, snapshot, consumers.find(id), local));
                 }
             }
         }

@@ -58,6 +58,45 @@ public final class ConsumerReader {
         return found.isEmpty() ? null : found.get(0);
     }
 
+    /** As {@link #find}, with nothing pending: {@link #unsettled} counts that. */
+    public @Nullable ConsumerSnapshot outline(String id) {
+        Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
+        Bytes definition = reads.get(ConsumerTables.CONSUMERS, ConsumerTables.definitionKey(prefix));
+        Bytes position = reads.get(ConsumerTables.CONSUMERS, ConsumerTables.positionKey(prefix));
+        return definition == null || position == null
+                ? null
+                : snapshot(id, ConsumerTables.definition(definition), ConsumerTables.position(position), List.of());
+    }
+
+    /** What is pending between a position's floor and its last delivery. */
+    public Unsettled unsettled(String id, ConsumerPosition position) {
+        Unsettled sum = new Unsettled(0, 0);
+        long last = position.deliveredStream();
+        if (position.floorStream() >= last) {
+            return sum;
+        }
+        Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
+        Bytes from = ConsumerTables.pendingKey(prefix, SequenceMap.firstOf(position.floorStream()));
+        try (Cursor rows = reads.scan(ConsumerTables.CONSUMERS, from, ConsumerTables.pendingKey(prefix, last + 1))) {
+            while (rows.next()) {
+                sum = sum.plus(PendingPages.count(ConsumerTables.firstSequenceOf(rows.key()), rows.value(), last));
+            }
+        }
+        return sum;
+    }
+
+    private static ConsumerSnapshot snapshot(
+            String id, ConsumerDefinition definition, ConsumerPosition position, List<PendingDelivery> pending) {
+        return new ConsumerSnapshot(
+                id,
+                ConfigCodec.decodeConsumer(definition.config()),
+                definition.createdAtNanos(),
+                definition.revision(),
+                definition.snapshotLast(),
+                position,
+                pending);
+    }
+
     private List<ConsumerSnapshot> read(Bytes prefix) {
         List<ConsumerSnapshot> found = new ArrayList<>();
         try (Cursor cursor = reads.scan(ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd())) {
@@ -73,14 +112,7 @@ public final class ConsumerReader {
                     pending.addAll(PendingPages.decode(ConsumerTables.firstSequenceOf(cursor.key()), cursor.value()));
                     more = cursor.next();
                 }
-                found.add(new ConsumerSnapshot(
-                        id,
-                        ConfigCodec.decodeConsumer(definition.config()),
-                        definition.createdAtNanos(),
-                        definition.revision(),
-                        definition.snapshotLast(),
-                        position,
-                        pending));
+                found.add(snapshot(id, definition, position, pending));
             }
         }
         return found;

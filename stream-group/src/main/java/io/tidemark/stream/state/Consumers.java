@@ -6,6 +6,7 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
@@ -26,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,11 @@ import org.jspecify.annotations.Nullable;
  * StreamStateMachine} within apply; the memory beside the table is a cache.
  */
 final class Consumers {
+    /** Of more subjects than this, apply doesn't look for the oldest last message: the consumer begins before it. */
+    private static final int MAX_WALKED = 10_000;
+
     private final int stream;
+    private final Supplier<Rules> rules;
     private final TreeMap<String, ConsumerState> byId = new TreeMap<>();
     /** Which of them wait for acks, and of what. */
     private SequenceHolders<ConsumerState> awaiting = new SequenceHolders<>();
@@ -45,7 +51,9 @@ final class Consumers {
     final GivenUpMessages givenUp;
     private long revision;
 
-    Consumers(int stream) {
+    /** @param rules of the entry that is being applied */
+    Consumers(int stream, Supplier<Rules> rules) {
+        this.rules = rules;
         this.stream = stream;
         givenUp = new GivenUpMessages(stream);
     }
@@ -108,7 +116,7 @@ final class Consumers {
         return ConsumerState.create(stream, command.consumerId(), definition, config, firstStream);
     }
 
-    private static long firstSequence(ConsumerConfig config, StreamReader reader, StreamState held) {
+    private long firstSequence(ConsumerConfig config, StreamReader reader, StreamState held) {
         SubjectFilter filter = SubjectFilter.of(config.filterSubjects());
         long next = held.lastSequence() + 1;
         long first = held.firstSequence() == 0 ? next : held.firstSequence();
@@ -122,7 +130,8 @@ final class Consumers {
                 yield since == 0 ? next : since;
             }
             case LAST_PER_SUBJECT -> {
-                if (keepsOnePerSubject(reader.config())) {
+                if (keepsOnePerSubject(reader.config())
+                        || rules.get().isAtLeast(Rules.FORMAT_6) && reader.walksMoreThan(filter, MAX_WALKED)) {
                     yield first;
                 }
                 List<Long> lasts = reader.lastOfEach(filter, held.lastSequence(), Integer.MAX_VALUE - 1);
@@ -219,6 +228,11 @@ final class Consumers {
     boolean isWanted(String subject) {
         return !interest.all().isEmpty()
                 || interest.hasFiltered() && !interest.filtered(subject).isEmpty();
+    }
+
+    /** No consumer needs a message before. */
+    long neededFrom() {
+        return byId.keySet().stream().mapToLong(this::neededFrom).min().orElse(Long.MAX_VALUE);
     }
 
     /** The consumer needs no message before; {@link Long#MAX_VALUE} where there is no such consumer. */

@@ -11,7 +11,6 @@ import io.tidemark.stream.model.StreamConfig.StreamLimits;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.List;
-import java.util.Objects;
 
 /** Removes what new messages have no room beside: by roll-ups, by the limit per subject and by the stream's limits. */
 final class Eviction {
@@ -31,7 +30,7 @@ final class Eviction {
     void rollUp(String rollup, Bytes subject, long sequence) {
         boolean isAll = rollup.equalsIgnoreCase("all");
         String text = subject.utf8();
-        SubjectSummary summary = Objects.requireNonNull(content.subjects.find(batch, subject));
+        SubjectSummary summary = content.subjects.known(batch, subject);
         if (isAll || Subject.hasWildcard(text) || summary.count > content.maxRemoved) {
             new Unfinished(content, position, batch, effects)
                     .purge(new FrameOperation.Purge(isAll ? "" : text, sequence, 0), Cause.ROLLUP, content.maxRemoved);

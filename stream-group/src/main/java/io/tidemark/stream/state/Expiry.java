@@ -32,6 +32,7 @@ final class Expiry {
 
     /** Removes what was stored at or before a time, up to about {@code limit} messages. Returns true where more is left. */
     boolean older(long cutoffNanos, long limit) {
+        new Cut(content, position, batch, effects).expired(cutoffNanos);
         Removal removal = new Removal(content, position, batch, effects);
         boolean more = removal.markExpired(cutoffNanos, limit);
         remove(removal);

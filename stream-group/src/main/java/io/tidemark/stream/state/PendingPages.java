@@ -50,12 +50,17 @@ final class PendingPages {
         return writer.toBytes();
     }
 
-    static List<PendingDelivery> decode(long firstSequence, Bytes value) {
+    private static BytesReader runs(Bytes value) {
         BytesReader reader = new BytesReader(value);
         int version = reader.u8();
         if (version != VERSION) {
             throw new IllegalStateException("pending row: version " + version + " expected " + VERSION);
         }
+        return reader;
+    }
+
+    static List<PendingDelivery> decode(long firstSequence, Bytes value) {
+        BytesReader reader = runs(value);
         List<PendingDelivery> page = new ArrayList<>();
         long nextStream = firstSequence;
         PendingDelivery last = NONE;
@@ -81,6 +86,27 @@ final class PendingPages {
             nextStream = last.streamSequence() + 1;
         }
         return page;
+    }
+
+    /** Counts a row's messages up to a stream sequence, by its runs. */
+    static Unsettled count(long firstSequence, Bytes value, long upTo) {
+        BytesReader reader = runs(value);
+        long next = firstSequence;
+        long deliveries = 0;
+        long delivered = 0;
+        long redelivered = 0;
+        while (reader.remaining() > 0) {
+            long first = next + reader.varint();
+            next = first + reader.varint() + 1;
+            reader.varint(); // consumer sequence
+            reader.varint(); // time
+            deliveries += unzigzag(reader.varint());
+            reader.varint(); // due at
+            long messages = Math.max(0, Math.min(next - 1, upTo) - first + 1);
+            delivered += deliveries > 0 ? messages : 0;
+            redelivered += deliveries > 1 ? messages : 0;
+        }
+        return new Unsettled(delivered, redelivered);
     }
 
     private static boolean isNext(PendingDelivery last, PendingDelivery next) {

@@ -107,7 +107,7 @@ final class PositionScan {
     /** The lowest ones of all subjects that pass. */
     private long findByIndex(SubjectFilter filter, long from, long to, int limit) {
         PriorityQueue<Long> lowest = new PriorityQueue<>((one, other) -> Long.compare(other, one));
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = new SubjectMatches(reads, stream, blocks.totals(), filter, Bytes.EMPTY)) {
             while (matches.next()) {
                 SubjectSummary summary = matches.summary();
                 boolean isFull = lowest.size() >= limit;

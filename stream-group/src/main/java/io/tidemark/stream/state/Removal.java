@@ -384,7 +384,8 @@ final class Removal {
         return count;
     }
 
-    private void report(Cause cause, List<SequenceRange> ranges) {
+    /** Tells the leader and the consumers what went. */
+    void report(Cause cause, List<SequenceRange> ranges) {
         MessagesRemoved removed = new MessagesRemoved(content.stream, cause, ranges);
         effects.add(removed);
         if (content.consumers.count() > 0) {

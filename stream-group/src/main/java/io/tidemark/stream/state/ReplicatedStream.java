@@ -374,6 +374,7 @@ final class ReplicatedStream {
         if (perSubject > 0 && (perSubjectBefore <= 0 || perSubject < perSubjectBefore)) {
             new Unfinished(content, position, batch, effects).limitSubjects();
         }
+        new Cut(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, content.maxRemoved);
         if (content.config.retention() != before.retention()) {
             new Unfinished(content, position, batch, effects).dropUnneeded();
@@ -463,7 +464,9 @@ final class ReplicatedStream {
         }
         new Unfinished(content, position, batch, effects).proceed(limit);
         new DueWork(content, position, batch, effects).run(limit);
+        new Cut(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, limit);
+        new IndexSweep(content, batch, effects).proceed(limit);
         if (!content.isRemoving) {
             new Tidying(content, position, batch).proceed(limit);
         }

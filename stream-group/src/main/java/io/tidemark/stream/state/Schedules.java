@@ -41,7 +41,7 @@ final class Schedules {
             return JetStreamApiError.MESSAGE_SCHEDULES_DISABLED.rejected();
         }
         Bytes scheduler = Bytes.utf8(headers.scheduler);
-        SubjectSummary known = SubjectIndex.summary(reads, content.stream, scheduler);
+        SubjectSummary known = content.subjects.find(reads, scheduler);
         StoredMessage last = known == null ? null : content.blocks.find(reads, known.last.sequence());
         boolean isForeign = last != null && PublishHeaders.scan(last.headers()).schedule == null;
         return isForeign || scheduler.equals(subject) ? JetStreamApiError.MESSAGE_SCHEDULER_INVALID.rejected() : null;

@@ -45,11 +45,11 @@ final class StreamContent {
         this.config = config;
         this.totals = totals;
         blocks = BlockLog.owning(stream, totals);
-        subjects = new SubjectIndex(stream);
+        subjects = new SubjectIndex(stream, totals, () -> this.config.limits().maxMessagesPerSubject() > 0);
         dedup = new DedupWindow(stream);
         due = new DueTable(stream);
         batches = new StagedBatches(stream);
-        consumers = new Consumers(stream);
+        consumers = new Consumers(stream, () -> rules);
     }
 
     /** Whether the entry that is being applied knows these rules. */

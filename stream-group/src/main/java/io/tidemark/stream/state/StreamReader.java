@@ -40,17 +40,35 @@ public final class StreamReader {
     private final Reads reads;
     private final int stream;
     private final ReadBlocks read;
+    private final boolean hidesDoomed;
     private @Nullable BlockLog blocks;
+    private @Nullable Doomed doomed;
 
     public StreamReader(Reads reads, int stream) {
-        this(reads, stream, ReadBlocks.NONE);
+        this(reads, stream, ReadBlocks.NONE, false);
     }
 
-    /** @param read of all streams */
-    public StreamReader(Reads reads, int stream, ReadBlocks read) {
+    private StreamReader(Reads reads, int stream, ReadBlocks read, boolean hidesDoomed) {
         this.reads = reads;
         this.stream = stream;
         this.read = read;
+        this.hidesDoomed = hidesDoomed;
+    }
+
+    /**
+     * A reader that neither finds nor scans what is {@link Doomed}.
+     *
+     * @param read of all streams
+     */
+    public static StreamReader forClients(Reads reads, int stream, ReadBlocks read) {
+        return new StreamReader(reads, stream, read, true);
+    }
+
+    public Doomed doomed() {
+        if (doomed == null) {
+            doomed = new Doomed(reads, stream, blocks().totals());
+        }
+        return doomed;
     }
 
     /** The config that apply uses; null before the first {@code Configure}. */
@@ -71,7 +89,7 @@ public final class StreamReader {
 
     /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
     public boolean needsFreeing() {
-        return Unfinished.isLeft(reads, stream) || totals().mayOverlap();
+        return Unfinished.isLeft(reads, stream) || IndexSweep.isLeft(reads, stream) || totals().mayOverlap();
     }
 
     public long createdAtNanos() {
@@ -114,6 +132,7 @@ public final class StreamReader {
 
     public StreamState state() {
         Totals totals = totals();
+        totals.subjects = IndexSweep.liveSubjects(reads, stream, totals);
         if (totals.messages == 0) {
             return totals.state(0);
         }
@@ -139,9 +158,9 @@ public final class StreamReader {
             return sequence == 0 ? null : find(sequence);
         }
         SubjectSummary.Place last = null;
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
-                SubjectSummary.Place own = matches.summary().last;
+                SubjectSummary.Place own = matches.last();
                 last = last == null || own.sequence() > last.sequence() ? own : last;
             }
         }
@@ -150,7 +169,8 @@ public final class StreamReader {
 
     /** Null where the message isn't there (any more). */
     public @Nullable StoredMessage find(long sequence) {
-        return blocks().find(reads, sequence);
+        StoredMessage found = blocks().find(reads, sequence);
+        return found != null && hidesDoomed && doomed().includes(found) ? null : found;
     }
 
     /** The block of a message; null where the message isn't there (any more). */
@@ -193,14 +213,18 @@ public final class StreamReader {
 
     /** The matching messages from a sequence on, ascending. Reads blocks once; cheap for neighbours. Close it. */
     public MessageCursor scan(SubjectFilter filter, long fromSequence) {
+        return hidesDoomed ? doomed().leftOutOf(stored(filter, fromSequence)) : stored(filter, fromSequence);
+    }
+
+    private MessageCursor stored(SubjectFilter filter, long fromSequence) {
         if (isEverything(filter)) {
             return new BlockCursor(reads, blocks(), SubjectFilter.ALL, fromSequence);
         }
         Totals totals = totals();
         Map<Bytes, SubjectSummary> subjects = new TreeMap<>();
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
-                if (matches.summary().last.sequence() >= fromSequence) {
+                if (matches.last().sequence() >= fromSequence) {
                     subjects.put(matches.subject(), matches.summary());
                     if (subjects.size() > MAX_MERGED_SUBJECTS) {
                         return new BlockCursor(reads, blocks(), filter, fromSequence);
@@ -233,7 +257,7 @@ public final class StreamReader {
         if (last > 0) {
             return last;
         }
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 last = Math.max(last, lastOf(totals, matches, upToSequence));
             }
@@ -251,14 +275,17 @@ public final class StreamReader {
             return matching(filter, fromSequence, totals.lastSequence).size();
         }
         long count = 0;
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
+                if (matches.last().sequence() < fromSequence) {
+                    continue;
+                }
                 SubjectSummary summary = matches.summary();
                 if (summary.firstBound >= fromSequence) {
                     count += summary.count;
                 } else if (summary.last.sequence() == fromSequence) {
                     count++;
-                } else if (summary.last.sequence() > fromSequence) {
+                } else {
                     count += SubjectIndex.count(reads, stream, totals, matches.subject(), summary, fromSequence);
                 }
             }
@@ -296,10 +323,17 @@ public final class StreamReader {
         return filter.subjects().stream().anyMatch(subject -> Subject.hasWildcard(subject.text()));
     }
 
+    /** Whether finding the subjects that pass means looking at more than so many. */
+    boolean walksMoreThan(SubjectFilter filter, int subjects) {
+        return totals().subjects > subjects
+                && (filter.isAll() || hasWildcard(filter))
+                && SubjectIndex.walksMoreThan(reads, stream, filter, subjects);
+    }
+
     private boolean walksManySubjects(SubjectFilter filter, Totals totals) {
         return totals.subjects > NEAR
                 && hasWildcard(filter)
-                && totals.bytes / totals.messages < MAX_NEAR_BYTES
+                && totals.bytes < totals.messages * MAX_NEAR_BYTES
                 && SubjectIndex.walksMoreThan(reads, stream, filter, 2 * NEAREST);
     }
 
@@ -335,7 +369,7 @@ public final class StreamReader {
     public List<Long> lastOfEach(SubjectFilter filter, long upToSequence, int limit) {
         Totals totals = totals();
         List<Long> sequences = new ArrayList<>();
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (sequences.size() <= limit && matches.next()) {
                 long last = lastOf(totals, matches, upToSequence);
                 if (last > 0) {
@@ -347,11 +381,11 @@ public final class StreamReader {
         return sequences;
     }
 
-    private long lastOf(Totals totals, SubjectIndex.Matches matches, long upToSequence) {
-        SubjectSummary summary = matches.summary();
-        if (summary.last.sequence() <= upToSequence) {
-            return summary.last.sequence();
+    private long lastOf(Totals totals, SubjectMatches matches, long upToSequence) {
+        if (matches.last().sequence() <= upToSequence) {
+            return matches.last().sequence();
         }
+        SubjectSummary summary = matches.summary();
         return summary.firstBound > upToSequence
                 ? 0
                 : SubjectIndex.last(reads, stream, totals, matches.subject(), summary, upToSequence);
@@ -405,15 +439,21 @@ public final class StreamReader {
         return info.lastSequence() + 1;
     }
 
-    /** Message counts of matching subjects, sorted by subject. */
-    public SortedMap<String, Long> subjectCounts(SubjectFilter filter) {
+    /** Message counts of some subjects, and how many subjects there are on all pages. */
+    public record SubjectPage(SortedMap<String, Long> counts, int total) {}
+
+    /** Up to {@code limit} of the matching subjects, behind the first {@code offset}. */
+    public SubjectPage subjectCounts(SubjectFilter filter, long offset, int limit) {
         SortedMap<String, Long> counts = new TreeMap<>();
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        int total = 0;
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
-                counts.put(matches.subject().utf8(), matches.summary().count);
+                if (total++ >= offset && counts.size() < limit) {
+                    counts.put(matches.subject().utf8(), matches.summary().count);
+                }
             }
         }
-        return counts;
+        return new SubjectPage(counts, total);
     }
 
     /** The sequences between first and last that aren't there, ascending. */
@@ -447,7 +487,7 @@ public final class StreamReader {
     List<Long> oldest(SubjectFilter filter, int limit) {
         Totals totals = totals();
         PriorityQueue<Long> oldest = new PriorityQueue<>(Comparator.reverseOrder());
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(reads, stream, filter)) {
+        try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 long from = matches.summary().firstBound;
                 if (oldest.size() == limit && from > oldest.element()) {
@@ -463,6 +503,10 @@ public final class StreamReader {
             }
         }
         return oldest.stream().sorted().toList();
+    }
+
+    private SubjectMatches subjects(SubjectFilter filter) {
+        return new SubjectMatches(reads, stream, blocks().totals(), filter, Bytes.EMPTY);
     }
 
     private Totals totals() {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *                   5                                       Stop: the entry that can't be applied
  *                   6                                       sequence (8): before it nothing is left to go by age
  *                   8                                       the log's time (8) at which the stream left the group
+ *                32                                  how far the subjects' index is cleared of a cut, see IndexSweep
  *   stream_state    of stream number 0, which no stream has: GroupRows
  *   blocks          first sequence (8)                      MessageBlock, as it came
  *   block_info      first sequence (8)                      BlockInfo: what of the block is alive, who wrote it
@@ -74,6 +75,7 @@ public final class StreamTables {
     static final int AGED_ROW = 6;
     static final int SOURCE_ROW = 7;
     static final int LEFT_ROW = 8;
+    static final int SWEEP_ROW = 32;
 
     private static final int MAX_SINGLE = 1000;
     private static final int MAX_SINGLE_LARGE = 32;

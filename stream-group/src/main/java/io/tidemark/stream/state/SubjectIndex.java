@@ -8,7 +8,6 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.ArrayList;
@@ -17,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +32,8 @@ final class SubjectIndex {
     private static final long SUMMARY_BYTES = 250;
 
     private final int stream;
+    private final Totals totals;
+    private final BooleanSupplier isLimited;
     private final Map<Bytes, SubjectSummary> kept = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, SubjectSummary> eldest) {
@@ -40,18 +41,34 @@ final class SubjectIndex {
         }
     };
 
-    SubjectIndex(int stream) {
+    /** @param isLimited whether the stream has a limit per subject */
+    SubjectIndex(int stream, Totals totals, BooleanSupplier isLimited) {
         this.stream = stream;
+        this.totals = totals;
+        this.isLimited = isLimited;
     }
 
-    /** Null where the subject has no message. The summary is the index's own: hands off. */
+    /**
+     * Null where the subject has no message. The summary is the index's own: hands off. Without a limit per subject it may be
+     * {@link SubjectSummary#isStale stale}: an append doesn't need the count, and correcting it takes a walk.
+     */
     @Nullable
     SubjectSummary find(Reads reads, Bytes subject) {
+        SubjectSummary summary = cached(reads, subject);
+        if (summary == null || summary.isCutOff(totals)) {
+            return null;
+        }
+        return summary.isListed && !isLimited.getAsBoolean()
+                ? summary
+                : corrected(reads, stream, totals, subject, summary);
+    }
+
+    private @Nullable SubjectSummary cached(Reads reads, Bytes subject) {
         SubjectSummary known = kept.get(subject);
         if (known != null) {
             return known;
         }
-        SubjectSummary read = summary(reads, stream, subject);
+        SubjectSummary read = stored(reads, stream, subject);
         if (read != null) {
             kept.put(Bytes.wrap(subject.toArray()), read);
         }
@@ -71,6 +88,9 @@ final class SubjectIndex {
             BitSet offsets,
             Place first,
             Place last) {
+        if (before == null && totals.cutAt > 0) {
+            correct(batch, subject);
+        }
         SubjectSummary summary = before == null ? new SubjectSummary(first) : before;
         int added = offsets.cardinality();
         if (!summary.isListed && summary.count + added > SubjectSummary.MAX_ALONE) {
@@ -102,12 +122,30 @@ final class SubjectIndex {
         put(batch, subject, summary);
     }
 
-    private SubjectSummary known(Reads reads, Bytes subject) {
-        SubjectSummary summary = find(reads, subject);
+    /** The exact summary of a subject that has messages. */
+    SubjectSummary known(WriteBatch batch, Bytes subject) {
+        SubjectSummary summary = correct(batch, subject);
         if (summary == null) {
             throw new IllegalStateException("stream " + stream + ": no summary of " + subject);
         }
         return summary;
+    }
+
+    /** Takes what a {@link Cut} has removed out of a summary's row; null where nothing is left. The totals must be written after it. */
+    @Nullable
+    SubjectSummary correct(WriteBatch batch, Bytes subject) {
+        SubjectSummary summary = cached(batch, subject);
+        if (summary == null || !summary.isStale(totals)) {
+            return summary;
+        }
+        if (summary.isCutOff(totals)) {
+            delete(batch, subject);
+            totals.subjects--;
+            return null;
+        }
+        SubjectSummary exact = corrected(batch, stream, totals, subject, summary);
+        put(batch, subject, exact);
+        return exact;
     }
 
     private static @Nullable Place moved(@Nullable Place place, long block, BitSet offsets) {
@@ -156,8 +194,7 @@ final class SubjectIndex {
         }
         summary.count -= removed;
         if (summary.count == 0) {
-            kept.remove(subject);
-            batch.delete(SUBJECTS, summaryKey(stream, subject));
+            delete(batch, subject);
             return false;
         }
         boolean isLastGone = highest >= summary.last.sequence();
@@ -195,6 +232,11 @@ final class SubjectIndex {
         kept.clear();
     }
 
+    private void delete(WriteBatch batch, Bytes subject) {
+        kept.remove(subject);
+        batch.delete(SUBJECTS, summaryKey(stream, subject));
+    }
+
     private void put(WriteBatch batch, Bytes subject, SubjectSummary summary) {
         batch.put(SUBJECTS, summaryKey(stream, subject), summary.encode());
         kept.put(subject, summary);
@@ -213,7 +255,21 @@ final class SubjectIndex {
         throw new IllegalStateException("stream " + stream + ": no index rows for " + subject);
     }
 
-    static @Nullable SubjectSummary summary(Reads reads, int stream, Bytes subject) {
+    /** The summary without what a {@link Cut} has removed, which isn't all. Counts what went or what stays: the shorter stretch. */
+    static SubjectSummary corrected(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary) {
+        if (!summary.isStale(totals)) {
+            return summary;
+        }
+        if (!summary.isListed || summary.last.sequence() - totals.cutAt < totals.cutAt - summary.firstBound) {
+            return summary.newest(count(reads, stream, totals, subject, summary, totals.cutAt), totals.cutAt);
+        }
+        SubjectRows gone = SubjectRows.backward(
+                reads, stream, subject, summary, totals.lowestStart(summary.firstBound), totals.cutAt - 1);
+        return summary.newest(summary.count - count(gone, summary.firstBound), totals.cutAt);
+    }
+
+    /** The summary as its row has it: perhaps {@link SubjectSummary#isStale stale}. */
+    static @Nullable SubjectSummary stored(Reads reads, int stream, Bytes subject) {
         Bytes value = reads.get(SUBJECTS, summaryKey(stream, subject));
         return value == null ? null : SubjectSummary.decode(value);
     }
@@ -234,7 +290,7 @@ final class SubjectIndex {
     /** The subject's last sequence at or before this one; 0 where there is none. */
     static long last(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long upTo) {
         try (SubjectRows rows =
-                SubjectRows.backward(reads, stream, subject, summary, totals.lowestStart(summary.firstBound), upTo)) {
+                SubjectRows.backward(reads, stream, subject, summary, lowestRow(totals, summary), upTo)) {
             while (rows.next()) {
                 int offset = rows.offsets().previousSetBit((int) Math.min(Integer.MAX_VALUE, upTo - rows.block()));
                 if (offset >= 0) {
@@ -245,10 +301,44 @@ final class SubjectIndex {
         }
     }
 
+    private static long lowestRow(Totals totals, SubjectSummary summary) {
+        return Math.max(totals.cutAt, totals.lowestStart(summary.firstBound));
+    }
+
+    /** Shows the subject's sequences at or before this one, descending, for as long as {@code goesOn} says. */
+    static void newest(
+            Reads reads,
+            int stream,
+            Totals totals,
+            Bytes subject,
+            SubjectSummary summary,
+            long upTo,
+            LongPredicate goesOn) {
+        if (upTo < Math.max(summary.firstBound, totals.cutAt)) {
+            return;
+        }
+        try (SubjectRows rows =
+                SubjectRows.backward(reads, stream, subject, summary, lowestRow(totals, summary), upTo)) {
+            while (rows.next()) {
+                BitSet offsets = rows.offsets();
+                int last = (int) Math.min(Integer.MAX_VALUE, upTo - rows.block());
+                for (int i = offsets.previousSetBit(last); i >= 0; i = offsets.previousSetBit(i - 1)) {
+                    if (!goesOn.test(rows.block() + i)) {
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
     /** How many messages of the subject there are at or after a sequence. */
     static long count(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long from) {
+        return count(SubjectRows.forward(reads, stream, totals, subject, summary, from), from);
+    }
+
+    private static long count(SubjectRows rows, long from) {
         long count = 0;
-        try (SubjectRows rows = SubjectRows.forward(reads, stream, totals, subject, summary, from)) {
+        try (rows) {
             while (rows.next()) {
                 BitSet offsets = rows.offsets();
                 if (rows.block() < from) {
@@ -278,19 +368,9 @@ final class SubjectIndex {
         return places;
     }
 
-    /** The subjects that pass, with their summaries, sorted as bytes. Close it. */
-    static Matches matching(Reads reads, int stream, SubjectFilter filter) {
-        return new Matches(reads, stream, filter, Bytes.EMPTY);
-    }
-
-    /** As the other one, from a subject on. */
-    static Matches matching(Reads reads, int stream, SubjectFilter filter, Bytes from) {
-        return new Matches(reads, stream, filter, from);
-    }
-
     /** Whether finding the subjects that pass a filter with wildcards means looking at more than so many. */
     static boolean walksMoreThan(Reads reads, int stream, SubjectFilter filter, int subjects) {
-        Bytes low = summaryKey(stream, Bytes.utf8(Matches.commonPrefix(filter)));
+        Bytes low = summaryKey(stream, Bytes.utf8(SubjectMatches.commonPrefix(filter)));
         int seen = 0;
         try (Cursor rows = reads.scan(SUBJECTS, low, low.prefixEnd())) {
             while (seen <= subjects && rows.next()) {
@@ -302,115 +382,5 @@ final class SubjectIndex {
 
     private static Bytes summaryKey(int stream, Bytes subject) {
         return new BytesWriter(4 + subject.size()).i32(stream).bytes(subject).toBytes();
-    }
-
-    /** A walk over the subjects that pass a filter. Starts before the first. */
-    static final class Matches implements AutoCloseable {
-        private final SubjectFilter filter;
-        private final @Nullable Cursor cursor;
-        private final List<Map.Entry<Bytes, SubjectSummary>> literals = new ArrayList<>();
-        private int nextLiteral;
-        private Bytes subject = Bytes.EMPTY;
-        private @Nullable SubjectSummary summary;
-
-        private Matches(Reads reads, int stream, SubjectFilter filter, Bytes from) {
-            this.filter = filter;
-            boolean literal =
-                    !filter.isAll() && filter.subjects().stream().noneMatch(each -> Subject.hasWildcard(each.text()));
-            if (literal) {
-                SortedMap<Bytes, SubjectSummary> sorted = new TreeMap<>();
-                for (Subject each : filter.subjects()) {
-                    Bytes name = Bytes.utf8(each.text());
-                    SubjectSummary found = SubjectIndex.summary(reads, stream, name);
-                    if (found != null) {
-                        sorted.put(name, found);
-                    }
-                }
-                literals.addAll(sorted.tailMap(from).entrySet());
-                cursor = null;
-            } else {
-                Bytes low = StreamTables.prefix(stream).concat(Bytes.utf8(commonPrefix(filter)));
-                Bytes start = StreamTables.prefix(stream).concat(from);
-                cursor = reads.scan(SUBJECTS, start.compareTo(low) > 0 ? start : low, low.prefixEnd());
-            }
-        }
-
-        boolean next() {
-            if (cursor == null) {
-                if (nextLiteral == literals.size()) {
-                    return false;
-                }
-                Map.Entry<Bytes, SubjectSummary> entry = literals.get(nextLiteral++);
-                subject = entry.getKey();
-                summary = entry.getValue();
-                return true;
-            }
-            while (cursor.next()) {
-                subject = cursor.key().slice(4, cursor.key().size());
-                if (filter.isAll() || filter.matches(subject.utf8())) {
-                    summary = null;
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        Bytes subject() {
-            return subject;
-        }
-
-        SubjectSummary summary() {
-            SubjectSummary known = summary;
-            if (known == null) {
-                if (cursor == null) {
-                    throw new IllegalStateException("before the first subject");
-                }
-                known = SubjectSummary.decode(cursor.value());
-                summary = known;
-            }
-            return known;
-        }
-
-        @Override
-        public void close() {
-            if (cursor != null) {
-                cursor.close();
-            }
-        }
-
-        /** What all subjects that pass begin with. */
-        private static String commonPrefix(SubjectFilter filter) {
-            if (filter.isAll()) {
-                return "";
-            }
-            String common = literalPrefix(filter.subjects().get(0).text());
-            for (Subject each : filter.subjects()) {
-                String prefix = literalPrefix(each.text());
-                int same = 0;
-                while (same < common.length() && same < prefix.length() && common.charAt(same) == prefix.charAt(same)) {
-                    same++;
-                }
-                common = common.substring(0, same);
-            }
-            return Character.isHighSurrogate(common.isEmpty() ? ' ' : common.charAt(common.length() - 1))
-                    ? common.substring(0, common.length() - 1)
-                    : common;
-        }
-
-        private static String literalPrefix(String subject) {
-            int start = 0;
-            while (start < subject.length()) {
-                int end = subject.indexOf('.', start);
-                String token = subject.substring(start, end < 0 ? subject.length() : end);
-                if (token.equals("*") || token.equals(">")) {
-                    return subject.substring(0, start);
-                }
-                if (end < 0) {
-                    return subject;
-                }
-                start = end + 1;
-            }
-            return subject;
-        }
     }
 }

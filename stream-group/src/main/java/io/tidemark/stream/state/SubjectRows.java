@@ -39,9 +39,10 @@ final class SubjectRows implements AutoCloseable {
         if (!summary.isListed) {
             return new SubjectRows(null, 0, held(summary, from, Long.MAX_VALUE));
         }
-        long start = 0;
-        if (from > 1) {
-            try (SubjectRows before = backward(reads, stream, subject, summary, totals.lowestStart(from), from)) {
+        long start = totals.cutAt;
+        if (from > Math.max(1, start)) {
+            try (SubjectRows before =
+                    backward(reads, stream, subject, summary, Math.max(start, totals.lowestStart(from)), from)) {
                 start = before.next() ? before.block() : from;
             }
         }
@@ -84,6 +85,18 @@ final class SubjectRows implements AutoCloseable {
                 .toBytes();
     }
 
+    static long blockOf(Bytes key) {
+        return new BytesReader(key.slice(key.size() - 8, key.size())).i64();
+    }
+
+    /** The key of the same subject's row for another block. */
+    static Bytes withBlock(Bytes key, long block) {
+        return new BytesWriter(key.size())
+                .bytes(key.slice(0, key.size() - 8))
+                .i64(block)
+                .toBytes();
+    }
+
     boolean next() {
         if (cursor == null) {
             if (!alone.hasNext()) {
@@ -98,7 +111,7 @@ final class SubjectRows implements AutoCloseable {
             Bytes key = cursor.key();
             // A subject that goes on behind a NUL has longer keys within the same range.
             if (key.size() == keySize) {
-                block = new BytesReader(key.slice(keySize - 8, keySize)).i64();
+                block = blockOf(key);
                 return true;
             }
         }

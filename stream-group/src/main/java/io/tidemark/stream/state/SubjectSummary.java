@@ -61,6 +61,28 @@ final class SubjectSummary {
         return summary;
     }
 
+    /** Whether it may count messages that a {@link Cut} has removed. */
+    boolean isStale(Totals totals) {
+        return firstBound < totals.cutAt;
+    }
+
+    /** Whether a {@link Cut} has removed all its messages. */
+    boolean isCutOff(Totals totals) {
+        return last.sequence < totals.cutAt;
+    }
+
+    /** The summary of the newest {@code left} messages, none of which lies below {@code bound}. */
+    SubjectSummary newest(long left, long bound) {
+        SubjectSummary rest = new SubjectSummary(last);
+        rest.count = left;
+        rest.isListed = isListed;
+        if (left > 1) {
+            rest.first = null;
+            rest.firstBound = bound;
+        }
+        return rest;
+    }
+
     /** Keeps one message only, which needs no row. */
     void leave(Place only) {
         first = only;

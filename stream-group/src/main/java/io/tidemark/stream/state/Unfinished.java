@@ -15,6 +15,7 @@ import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +116,30 @@ final class Unfinished {
         }
         batch.delete(StreamTables.STATE, key);
         Cause cause = value.u8() == 1 ? Cause.ROLLUP : Cause.PURGE;
+        purge(decode(value), cause, limit);
+        return true;
+    }
+
+    private static Purge decode(BytesReader value) {
         long before = value.i64();
         long keep = value.i64();
         String from = value.bytes((int) value.varint()).utf8();
-        purge(new Purge(value.rest().utf8(), before, keep, false, from), cause, limit);
-        return true;
+        return new Purge(value.rest().utf8(), before, keep, false, from);
+    }
+
+    /** What is left of a stream's roll-ups. */
+    static List<Purge> rollUps(Reads reads, int stream) {
+        List<Purge> left = new ArrayList<>();
+        Bytes first = StreamTables.stateKey(stream, StreamTables.PURGE_ROW);
+        try (Cursor rows = reads.scan(StreamTables.STATE, first, first.prefixEnd())) {
+            while (rows.next()) {
+                BytesReader value = new BytesReader(rows.value());
+                if (value.u8() == 1) {
+                    left.add(decode(value));
+                }
+            }
+        }
+        return left;
     }
 
     private Bytes purgeKey(long number) {
@@ -128,6 +148,11 @@ final class Unfinished {
     }
 
     // ---- the limit per subject
+
+    /** Whether some subjects of a stream may hold more than their limit. */
+    static boolean limitsSubjects(Reads reads, int stream) {
+        return reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.SUBJECT_LIMIT_ROW)) != null;
+    }
 
     /** The limit is lower than before: cuts each subject to it. */
     void limitSubjects() {
@@ -158,7 +183,8 @@ final class Unfinished {
     private @Nullable Bytes markExcess(Removal removal, Bytes from, long max, long limit) {
         removal.fromOldest();
         int looked = 0;
-        try (SubjectIndex.Matches matches = SubjectIndex.matching(batch, content.stream, SubjectFilter.ALL, from)) {
+        try (SubjectMatches matches =
+                new SubjectMatches(batch, content.stream, content.totals, SubjectFilter.ALL, from)) {
             while (matches.next()) {
                 if (looked++ == MAX_SUBJECTS || removal.isFull(limit)) {
                     return matches.subject();
@@ -195,6 +221,9 @@ final class Unfinished {
         }
         if (sequence > totals.lastSequence) {
             return;
+        }
+        if (totals.messages > content.maxRemoved) {
+            new Cut(content, position, batch, effects).below(content.consumers.neededFrom(), Cause.ACKED);
         }
         Bytes key = key(StreamTables.INTEREST_ROW);
         Bytes running = batch.get(StreamTables.STATE, key);

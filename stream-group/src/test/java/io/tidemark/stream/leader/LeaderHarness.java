@@ -102,6 +102,15 @@ final class LeaderHarness {
         settle();
     }
 
+    /** As {@link #configure}; what the config leaves to later entries waits in the log. */
+    void beginToConfigure(StreamConfig newConfig) {
+        config = newConfig;
+        want();
+        run();
+        group.applyNext();
+        run();
+    }
+
     /** Makes or changes a consumer; its id is its name. */
     LeaderHarness consumer(ConsumerConfig consumer) {
         consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, EPOCH, revision + 1));

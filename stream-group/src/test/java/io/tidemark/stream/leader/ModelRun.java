@@ -237,7 +237,10 @@ final class ModelRun {
             assertThat(state.lastSequence()).as("last sequence").isEqualTo(model.lastSequence);
             TreeMap<String, Long> counts = new TreeMap<>();
             model.messages.values().forEach(each -> counts.merge(each.subject(), 1L, Long::sum));
-            assertThat(reader.subjectCounts(SubjectFilter.ALL)).as("subjects").isEqualTo(counts);
+            assertThat(reader.subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE)
+                            .counts())
+                    .as("subjects")
+                    .isEqualTo(counts);
         }
         model.consumers.forEach((name, consumer) -> assertThat(seen(shown(stream.status(name))))
                 .as("state of " + name)

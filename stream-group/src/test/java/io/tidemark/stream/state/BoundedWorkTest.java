@@ -111,17 +111,64 @@ final class BoundedWorkTest {
         stream.apply(stream.nextConsumer(Configs.consumer("some", List.of("a.1"))));
         fill();
         command.accept(this);
+        if (!option.contains("interest")) {
+            assertThat(stream.visible().size()).as("readable at once").isEqualTo(left);
+        }
         boundedSteps();
 
         StreamState state = stream.reader().state();
         assertThat(state.messages()).isEqualTo(left);
         assertThat(state.subjectCount())
-                .isEqualTo(stream.reader().subjectCounts(SubjectFilter.ALL).size());
+                .isEqualTo(stream.reader()
+                        .subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE)
+                        .counts()
+                        .size());
         assertThat(state.messages())
-                .isEqualTo(stream.reader().subjectCounts(SubjectFilter.ALL).values().stream()
-                        .mapToLong(count -> count)
-                        .sum());
+                .isEqualTo(
+                        stream
+                                .reader()
+                                .subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE)
+                                .counts()
+                                .values()
+                                .stream()
+                                .mapToLong(count -> count)
+                                .sum());
         assertThat(Unfinished.isLeft(stream.store, StreamHarness.STREAM)).isFalse();
+    }
+
+    @Test
+    void theOldestOfManySubjectsGoInOneCommandAndLeaveNoRows() {
+        configure("").accept(this);
+        fill(BLOCK);
+
+        FrameOutcome outcome = stream.frame(Purge.inSteps("", MANY / 2 + 1, 0));
+
+        assertThat(outcome).isEqualTo(new FrameOutcome.Purged(MANY / 2));
+        assertThat(stream.rows.take()).isLessThan(4 * MANY / BLOCK);
+        assertThat(stream.reader().count(SubjectFilter.of("a.7"), 1)).isEqualTo(MANY / 2 / BLOCK);
+        stream.free();
+        assertThat(stream.dump()
+                        .lines()
+                        .filter(row -> row.startsWith("subject_blocks"))
+                        .count())
+                .isEqualTo(MANY / 2);
+    }
+
+    @Test
+    void whatOnlyADeletedConsumerNeededGoesAtOnce() {
+        configure("retention=interest").accept(this);
+        stream.apply(stream.nextConsumer(Configs.consumer("all", List.of())));
+        stream.apply(stream.nextConsumer(
+                Configs.withAcks(Configs.consumer("fast", List.of()), ConsumerConfig.AckPolicy.NONE, -1)));
+        fill();
+        stream.apply(new StreamCommand.RecordProgress(List.of(new ConsumerProgress(
+                "fast", List.of(), List.of(new ConsumerProgress.Delivery(MANY - 5, MANY - 5, 1))))));
+        boundedSteps();
+
+        loseInterest();
+
+        assertBounded();
+        assertThat(stream.reader().state().messages()).isEqualTo(5);
     }
 
     @Test
@@ -173,18 +220,24 @@ final class BoundedWorkTest {
 
         Purge purge = Purge.inSteps("", ROUNDS / 2, 0);
         while (purge != null) {
-            purge = ((FrameOutcome.Purged) small.frame(purge)).rest();
-            assertThat(small.rows.take()).isLessThan(600);
+            FrameOutcome.Purged step = (FrameOutcome.Purged) small.frame(purge);
+            assertThat(step.count()).isLessThan(600);
+            assertThat(small.rows.take()).isLessThan(500 + 2 * step.count());
+            purge = step.rest();
         }
 
         assertThat(small.reader().state().messages()).isEqualTo(ROUNDS / 2);
     }
 
     private void fill() {
+        fill(2);
+    }
+
+    private void fill(int subjects) {
         for (int i = 0; i < MANY / BLOCK; i++) {
             MessageBlock.Builder block = new MessageBlock.Builder(BLOCK * 30);
             for (int j = 0; j < BLOCK; j++) {
-                block.add(Bytes.utf8("a." + j % 2), Bytes.EMPTY, Bytes.utf8("x"));
+                block.add(Bytes.utf8("a." + j % subjects), Bytes.EMPTY, Bytes.utf8("x"));
             }
             stream.append(block.build());
         }

@@ -57,9 +57,10 @@ final class StreamFeaturesModelTest {
         assertThat(reopened.dump()).isEqualTo(whole.dump());
         assertThat(copied.dump()).isEqualTo(whole.dump());
         assertThat(whole.reader().state().messages())
-                .isEqualTo(whole.reader().subjectCounts(SubjectFilter.ALL).values().stream()
-                        .mapToLong(count -> count)
-                        .sum());
+                .isEqualTo(
+                        whole.reader().subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE).counts().values().stream()
+                                .mapToLong(count -> count)
+                                .sum());
     }
 
     private static StreamConfig randomConfig(SplittableRandom random) {

@@ -21,6 +21,7 @@ import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -131,6 +132,18 @@ final class StreamHarness {
         return new StreamReader(store, STREAM);
     }
 
+    /** The sequences that a client can read. */
+    List<Long> visible() {
+        List<Long> sequences = new ArrayList<>();
+        try (MessageCursor messages =
+                StreamReader.forClients(store, STREAM, ReadBlocks.NONE).scan(SubjectFilter.ALL, 1)) {
+            while (messages.next()) {
+                sequences.add(messages.message().sequence());
+            }
+        }
+        return sequences;
+    }
+
     /** All rows of all tables. */
     String dump() {
         return dump(store);
@@ -157,7 +170,7 @@ final class StreamHarness {
 
     /** A copy of all rows, opened by another state machine. */
     StreamHarness copy() {
-        StreamHarness copy = new StreamHarness();
+        StreamHarness copy = new StreamHarness(maxRemoved);
         WriteBatch batch = copy.store.batch();
         for (Table table : TABLES) {
             try (Cursor cursor = store.scan(table, Bytes.EMPTY, null)) {

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random commands against a naive list of messages, and the laws of state machines. */
 final class StreamModelTest {
@@ -53,16 +52,23 @@ final class StreamModelTest {
 
         for (int step = 0; step < STEPS; step++) {
             step(random, stream, naive);
-            stream.free();
+            // The index is swept of a cut while the stream goes on.
+            while (Unfinished.isLeft(stream.store, StreamHarness.STREAM)
+                    || Totals.read(stream.store, StreamHarness.STREAM).expireAtNanos > 0
+                    || random.nextInt(3) == 0) {
+                naive.agreesOnRollUps(stream);
+                stream.apply(new StreamCommand.Free(Integer.MAX_VALUE));
+            }
             naive.agreesWith(stream.reader(), random);
         }
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void sameLogGivesSameBytesWhereverItIsReopenedOrCopied(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        StreamHarness whole = new StreamHarness();
+        int maxRemoved = seed % 4 == 0 ? 10_000 : 2;
+        StreamHarness whole = new StreamHarness(maxRemoved);
         List<StreamCommand> log = new ArrayList<>();
         List<Long> times = new ArrayList<>();
         log.add(whole.nextConfigure(randomConfig(random)));
@@ -74,8 +80,8 @@ final class StreamModelTest {
         }
         int middle = random.nextInt(log.size());
 
-        StreamHarness reopened = new StreamHarness();
-        StreamHarness copied = new StreamHarness();
+        StreamHarness reopened = new StreamHarness(maxRemoved);
+        StreamHarness copied = new StreamHarness(maxRemoved);
         for (int i = 0; i < log.size(); i++) {
             Position position = new Position(i + 1, 1, 1, times.get(i));
             StreamEntry entry = new StreamEntry(StreamHarness.STREAM, log.get(i));
@@ -126,6 +132,9 @@ final class StreamModelTest {
     private static FrameOperation randomPurge(SplittableRandom random) {
         long keep = random.nextInt(3) == 0 ? random.nextInt(4) : 0;
         long before = keep == 0 && random.nextBoolean() ? random.nextInt(60) : 0;
+        if (random.nextBoolean()) {
+            return FrameOperation.Purge.inSteps("", 0, 5 + random.nextInt(10));
+        }
         return FrameOperation.Purge.inSteps(FILTERS.get(random.nextInt(FILTERS.size())), before, keep);
     }
 
@@ -306,6 +315,14 @@ final class StreamModelTest {
             return messages.removeIf(each -> each.sequence == sequence);
         }
 
+        /** What an unfinished roll-up has left is hidden. */
+        void agreesOnRollUps(StreamHarness stream) {
+            if (Unfinished.isLeft(stream.store, StreamHarness.STREAM)) {
+                assertThat(stream.visible())
+                        .isEqualTo(messages.stream().map(NaiveMessage::sequence).toList());
+            }
+        }
+
         void agreesWith(StreamReader reader, SplittableRandom random) {
             assertThat(reader.state().messages()).isEqualTo(messages.size());
             assertThat(reader.state().bytes()).isEqualTo(bytes());
@@ -316,7 +333,9 @@ final class StreamModelTest {
             }
             TreeMap<String, Long> counts = new TreeMap<>();
             messages.forEach(each -> counts.merge(each.subject, 1L, Long::sum));
-            assertThat(reader.subjectCounts(SubjectFilter.ALL)).isEqualTo(counts);
+            assertThat(reader.subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE)
+                            .counts())
+                    .isEqualTo(counts);
             assertThat(reader.state().subjectCount()).isEqualTo(counts.size());
             assertThat(reader.deleted()).hasSize((int) reader.state().deletedCount());
             long from = random.nextLong(lastSequence + 3);

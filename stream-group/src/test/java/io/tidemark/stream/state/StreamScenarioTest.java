@@ -294,7 +294,8 @@ final class StreamScenarioTest {
             return "messages=" + state.messages() + " bytes=" + state.bytes() + " first=" + state.firstSequence()
                     + " last=" + state.lastSequence() + " first_age=" + age(state.firstTimeNanos()) + " last_age="
                     + age(state.lastTimeNanos()) + " deleted=" + reader.deleted() + " subjects="
-                    + reader.subjectCounts(SubjectFilter.ALL);
+                    + reader.subjectCounts(SubjectFilter.ALL, 0, Integer.MAX_VALUE)
+                            .counts();
         }
 
         private String headers(long sequence) {

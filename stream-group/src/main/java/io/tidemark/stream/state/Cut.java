@@ -1,0 +1,116 @@
+package io.tidemark.stream.state;
+
+import io.tidemark.raft.Position;
+import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
+import io.tidemark.stream.command.StreamEffect;
+import io.tidemark.stream.command.StreamEffect.Cause;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.model.StreamConfig.Discard;
+import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Removes a stream's oldest blocks at once and without reading them, where they hold more than one command removes one by one.
+ * The subjects' index isn't touched: it is read as if it had been, until {@link IndexSweep} has done so. One command's.
+ */
+final class Cut {
+    /** A block costs a cut a row, less than a tenth of what a message costs a {@link Removal}. */
+    private static final int BLOCKS_PER_REMOVED = 10;
+
+    /** Up to so many commands' worth may expire all the time, which a sweep of all subjects couldn't follow. */
+    private static final int USUAL_EXPIRY = 10;
+
+    private final StreamContent content;
+    private final Totals totals;
+    private final WriteBatch batch;
+    private final List<StreamEffect> effects;
+    private final Removal removal;
+
+    // Of the blocks that go.
+    private long messages;
+    private long bytes;
+    private long deadBytes;
+    private long end;
+
+    Cut(StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects) {
+        this.content = content;
+        this.batch = batch;
+        this.effects = effects;
+        totals = content.totals;
+        removal = new Removal(content, position, batch, effects);
+    }
+
+    /** Cuts off the blocks that end below a sequence. Returns how many messages went. */
+    long below(long sequence, Cause cause) {
+        return cut(cause, 1, info -> info.lastSequence() < sequence);
+    }
+
+    /** Cuts off the blocks that the stream's limits have no room for. */
+    void beyondLimits() {
+        StreamLimits limits = content.config.limits();
+        long excessMessages = Limits.excessMessages(limits, totals);
+        long excessBytes = Limits.excessBytes(limits, totals);
+        if (limits.discard() == Discard.OLD && !content.isRemoving) {
+            cut(
+                    Cause.LIMITS,
+                    1,
+                    info -> messages + info.live() <= excessMessages || bytes + info.liveBytes() <= excessBytes);
+        }
+    }
+
+    /** Cuts off the blocks that were stored at or before a time, unless their subjects are to get markers. */
+    void expired(long cutoffNanos) {
+        if (content.config.features().deleteMarkerTtlNanos() == 0) {
+            cut(
+                    Cause.AGE,
+                    USUAL_EXPIRY,
+                    info -> info.lastTimeNanos() <= cutoffNanos
+                            && info.ageless().isEmpty());
+        }
+    }
+
+    /** Does nothing where so many commands would remove the same one by one. */
+    private long cut(Cause cause, long commands, Predicate<BlockInfo> goes) {
+        if (!content.follows(Rules.FORMAT_6)
+                || totals.mayOverlap()
+                || isLittle(totals.messages, totals.bytes, commands)) {
+            return 0;
+        }
+        measure(goes);
+        if (isLittle(messages, bytes, commands)) {
+            return 0;
+        }
+        SequenceRange range = new SequenceRange(totals.firstSequence, end - 1);
+        content.blocks.clearBelow(batch, end);
+        totals.cutAt = end;
+        totals.messages -= messages;
+        totals.bytes -= bytes;
+        totals.deadBytes -= deadBytes;
+        totals.firstSequence = totals.messages == 0 ? totals.lastSequence + 1 : content.blocks.nextLive(batch, end);
+        totals.write(batch, content.stream);
+        new IndexSweep(content, batch, effects).begin();
+        removal.report(cause, List.of(range));
+        return messages;
+    }
+
+    private boolean isLittle(long count, long size, long commands) {
+        return count <= commands * content.maxRemoved && size <= commands * Removal.MAX_READ;
+    }
+
+    private void measure(Predicate<BlockInfo> goes) {
+        try (BlockLog.Blocks blocks = content.blocks.from(batch, totals.firstSequence)) {
+            for (long left = (long) BLOCKS_PER_REMOVED * content.maxRemoved; left > 0 && blocks.next(); left--) {
+                BlockInfo info = blocks.info();
+                if (!goes.test(info)) {
+                    return;
+                }
+                messages += info.live();
+                bytes += info.liveBytes();
+                deadBytes += info.deadBytes();
+                end = info.lastSequence() + 1;
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.tidemark.stream.state;
+
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesReader;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Reads;
+import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.StreamEffect;
+import io.tidemark.stream.model.SubjectFilter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes out of the subjects' index what a {@link Cut} has left there, a part with each {@link #proceed}. The summaries come
+ * first, because correcting them takes the rows. Another cut begins it anew.
+ *
+ * <pre>
+ * SWEEP_ROW   0 for the summaries, 1 for the rows (1) | the key to go on with
+ * </pre>
+ */
+final class IndexSweep {
+    private static final int SUMMARIES = 0;
+    private static final int ROWS = 1;
+
+    /** Of more subjects than this, a reader doesn't count those that are cut off. */
+    private static final int MAX_COUNTED = 100_000;
+
+    private final StreamContent content;
+    private final Totals totals;
+    private final WriteBatch batch;
+    private final List<StreamEffect> effects;
+    private final Bytes prefix;
+    private long work;
+
+    IndexSweep(StreamContent content, WriteBatch batch, List<StreamEffect> effects) {
+        this.content = content;
+        this.batch = batch;
+        this.effects = effects;
+        totals = content.totals;
+        prefix = StreamTables.prefix(content.stream);
+    }
+
+    static boolean isLeft(Reads reads, int stream) {
+        return reads.get(StreamTables.STATE, key(stream)) != null;
+    }
+
+    /** How many subjects have messages; of very many, no fewer than that until their summaries are corrected. */
+    static long liveSubjects(Reads reads, int stream, Totals totals) {
+        Bytes row = totals.cutAt == 0 ? null : reads.get(StreamTables.STATE, key(stream));
+        if (row == null || new BytesReader(row).u8() == ROWS || totals.subjects > MAX_COUNTED) {
+            return Math.min(totals.subjects, totals.messages);
+        }
+        long count = 0;
+        try (SubjectMatches matches = new SubjectMatches(reads, stream, totals, SubjectFilter.ALL, Bytes.EMPTY)) {
+            while (matches.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static Bytes key(int stream) {
+        return StreamTables.stateKey(stream, StreamTables.SWEEP_ROW);
+    }
+
+    void begin() {
+        goOnWith(SUMMARIES, prefix);
+    }
+
+    private void goOnWith(int part, Bytes from) {
+        batch.put(
+                StreamTables.STATE,
+                key(content.stream),
+                new BytesWriter(1 + from.size()).u8(part).bytes(from).toBytes());
+        effects.add(new StreamEffect.FreeNeeded(content.stream));
+    }
+
+    /** Looks at about {@code limit} rows. */
+    void proceed(long limit) {
+        Bytes row = batch.get(StreamTables.STATE, key(content.stream));
+        if (row == null) {
+            return;
+        }
+        BytesReader place = new BytesReader(row);
+        if (place.u8() == SUMMARIES) {
+            correctSummaries(place.rest(), limit);
+        } else {
+            dropRows(place.rest(), limit);
+        }
+    }
+
+    private void correctSummaries(Bytes from, long limit) {
+        List<Bytes> stale = new ArrayList<>();
+        Bytes next;
+        try (Cursor rows = batch.scan(StreamTables.SUBJECTS, from, prefix.prefixEnd())) {
+            while (work < limit && rows.next()) {
+                SubjectSummary summary = SubjectSummary.decode(rows.value());
+                work++;
+                if (summary.isStale(totals)) {
+                    stale.add(rows.key().slice(prefix.size(), rows.key().size()));
+                    work += summary.isCutOff(totals) ? 1 : 1 + summary.count / 2;
+                }
+            }
+            next = work >= limit && rows.next() ? rows.key() : null;
+        }
+        stale.forEach(subject -> content.subjects.correct(batch, subject));
+        totals.write(batch, content.stream);
+        if (next == null) {
+            goOnWith(ROWS, prefix);
+        } else {
+            goOnWith(SUMMARIES, next);
+        }
+    }
+
+    private void dropRows(Bytes from, long limit) {
+        List<Bytes> stale = new ArrayList<>();
+        Bytes next = from;
+        while (next != null && work < limit) {
+            next = collectStale(next, limit, stale);
+        }
+        stale.forEach(key -> batch.delete(StreamTables.SUBJECT_BLOCKS, key));
+        if (next == null) {
+            batch.delete(StreamTables.STATE, key(content.stream));
+        } else {
+            goOnWith(ROWS, next);
+        }
+    }
+
+    /** Collects rows up to one that stays, as do the later ones of its subject. Returns where to go on; null at the end. */
+    private @Nullable Bytes collectStale(Bytes from, long limit, List<Bytes> stale) {
+        try (Cursor rows = batch.scan(StreamTables.SUBJECT_BLOCKS, from, prefix.prefixEnd())) {
+            while (rows.next()) {
+                Bytes key = rows.key();
+                if (work >= limit) {
+                    return key;
+                }
+                work += 2;
+                if (SubjectRows.blockOf(key) >= totals.cutAt) {
+                    return SubjectRows.withBlock(key, totals.lastSequence + 1);
+                }
+                stale.add(key);
+            }
+        }
+        return null;
+    }
+}
