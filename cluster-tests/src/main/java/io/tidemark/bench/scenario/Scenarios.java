@@ -17,6 +17,8 @@ public final class Scenarios {
         UnaryOperator<Load> asked = UnaryOperator.identity();
         UnaryOperator<Load> sync = load -> load.withWindow(1).withConnections(1);
         return List.of(
+                warm("ordinary-r3", "R3: small operations of all kinds, each at its pace", 3, 10, new OrdinaryLoad(3)),
+                warm("ordinary-r1", "R1: small operations of all kinds, each at its pace", 1, 10, new OrdinaryLoad(1)),
                 warm("r3-async", "R3: publish", 3, 1, new Publish(3, 1, asked)),
                 warm("r3-sync", "R3: publish, each after the ack of the one before", 3, 50, new Publish(3, 1, sync)),
                 warm("r1-async", "R1: publish", 1, 1, new Publish(1, 1, asked)),
@@ -40,6 +42,8 @@ public final class Scenarios {
                         1,
                         CorePublish::run),
                 warm("core-request", "core request and reply, each after the one before", 1, 20, CoreRequest::run),
+                warm("connect", "up to 9,000 clients connect, one after the other", 1, 20, Connecting::run),
+                warm("backup", "R3: publish while a million messages are backed up", 3, 1, Backup::besidePublishers),
                 warm("create-streams", "create R3 streams, one after the other", 3, 4000, Creation.STREAMS),
                 warm(
                         "create-consumers",
@@ -75,6 +79,12 @@ public final class Scenarios {
                         load -> load.withWindow(window)));
             }
             for (int connections : CONNECTIONS) {
+                all.add(publish(
+                        replicas,
+                        "waiting-" + connections,
+                        "by " + connections + " who each wait for their ack",
+                        64 / connections,
+                        load -> load.withConnections(connections).withWindow(1)));
                 all.add(publish(
                         replicas,
                         "connections-" + connections,

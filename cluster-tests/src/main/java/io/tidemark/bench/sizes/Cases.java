@@ -3,16 +3,14 @@ package io.tidemark.bench.sizes;
 import io.tidemark.bench.check.CheckFailed;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Work whose cost should depend on what it does, not on how much the stream holds or has held. */
-enum Cases {
+enum Cases implements Case {
     PURGE_KEEP("purge all messages but for ten", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s" + i % 1000);
             session.timed(() -> session.request("STREAM.PURGE." + Session.STREAM, "{\"keep\":10}"));
             session.expectMessages(10);
@@ -21,7 +19,7 @@ enum Cases {
 
     PURGE_HALF("purge the older half", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s" + i % 1000);
             session.timed(() -> session.request("STREAM.PURGE." + Session.STREAM, "{\"seq\":" + (size / 2 + 1) + "}"));
             session.expectMessages(size - size / 2);
@@ -30,7 +28,7 @@ enum Cases {
 
     PURGE_SUBJECT("purge one subject of a thousand", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> i % 100 == 0 && i < SAMPLE * 100 ? "one" : "s" + i % 1000);
             session.timed(() -> session.request("STREAM.PURGE." + Session.STREAM, "{\"filter\":\"SIZES.one\"}"));
             session.expectMessages(size - Math.min(size / 100, SAMPLE));
@@ -39,7 +37,7 @@ enum Cases {
 
     LAST_VALUES("a thousand single updates of last values, after as many as the size says", Config.LAST_VALUE) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, Cases::halfAreHot);
             session.timed(() -> session.publish(SAMPLE, 4, false, Cases::halfAreHot));
         }
@@ -48,7 +46,7 @@ enum Cases {
     MESSAGE_IDS(
             "a thousand single publishes with ids, after the window of the others has passed", Config.SHORT_WINDOW) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, true, i -> "s");
             session.pause(Duration.ofSeconds(2));
             session.timed(() -> session.publish(SAMPLE, 4, true, i -> "s"));
@@ -57,7 +55,7 @@ enum Cases {
 
     DEAD_MESSAGES("last values of which one in a thousand stays: look at the disk", Config.LAST_VALUE) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.timed(() ->
                     session.publish(size, WINDOW, false, i -> i % 1000 == 500 ? "stays" + i / 1000 : "hot" + i % 10));
             session.expectMessages(size / 1000 + 10);
@@ -66,7 +64,7 @@ enum Cases {
 
     SUBJECTS("make ten consumers of all subjects where each message has one of its own", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s" + i);
             session.timed(() -> {
                 for (int i = 0; i < 10; i++) {
@@ -78,7 +76,7 @@ enum Cases {
 
     GAPS("make ten consumers in the middle of last values", Config.LAST_VALUE) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> i % 2 == 0 ? "hot" : "s" + i);
             session.timed(() -> {
                 for (int i = 0; i < 10; i++) {
@@ -93,7 +91,7 @@ enum Cases {
             "a thousand single publishes to a stream with a consumer for each twentieth subject",
             Config.MANY_CONSUMERS) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             for (int i = 0; i < size / 20; i++) {
                 consumer(session, "C" + i, "\"filter_subject\":\"SIZES.s" + i + "\"");
             }
@@ -108,7 +106,7 @@ enum Cases {
 
     REDELIVERIES("deliver a thousand messages again, of as many unacked ones as the size says", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s");
             consumer(session, "C", "\"ack_wait\":" + 2 * SECOND + ",\"max_ack_pending\":-1");
             session.fetch("C", size);
@@ -119,7 +117,7 @@ enum Cases {
 
     LAST_OF_EACH("read the last values of a thousand subjects, where each has five messages", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "k" + i % (size / 5));
             session.timed(() -> {
                 consumer(session, "C", "\"deliver_policy\":\"last_per_subject\",\"filter_subject\":\"SIZES.>\"");
@@ -130,7 +128,7 @@ enum Cases {
 
     RARE_SUBJECTS("make a consumer of a hundred subjects behind all others, and take its first message", "") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s" + i % 1000);
             session.publish(100, WINDOW, false, i -> "rare" + i);
             String filters = IntStream.range(0, 100)
@@ -147,7 +145,7 @@ enum Cases {
             "take a thousand messages of a full stream, while each new one pushes out the oldest",
             ",\"max_msgs\":1000") {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             session.publish(size, WINDOW, false, i -> "s");
             consumer(session, "C", "\"max_ack_pending\":-1");
             session.timed(() -> session.fetchWhilePublishing("C", SAMPLE, "s"));
@@ -158,7 +156,7 @@ enum Cases {
             "a thousand single updates of last values, while other subjects' messages wait for acks",
             Config.LAST_VALUE + Config.MANY_CONSUMERS) {
         @Override
-        void run(Session session, int size) throws IOException {
+        public void run(Session session, int size) throws IOException {
             int consumers = size / 100;
             for (int i = 0; i < consumers; i++) {
                 consumer(session, "C" + i, "\"filter_subject\":\"SIZES.s" + i + "\"");
@@ -178,8 +176,8 @@ enum Cases {
         private static final String SHORT_WINDOW = ",\"duplicate_window\":1000000000";
     }
 
-    private static final int WINDOW = 4000;
-    private static final int SAMPLE = 1000;
+    static final int WINDOW = 4000;
+    static final int SAMPLE = 1000;
     private static final long SECOND = 1_000_000_000L;
 
     private final String about;
@@ -190,26 +188,13 @@ enum Cases {
         this.config = config;
     }
 
-    /** Does the work on an empty stream; {@code size} is how many messages come first. */
-    abstract void run(Session session, int size) throws IOException;
-
-    String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    static Cases named(String label) {
-        return Arrays.stream(values())
-                .filter(each -> each.label().equals(label))
-                .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("no case " + label));
-    }
-
-    String about() {
+    @Override
+    public String about() {
         return about;
     }
 
-    /** Further fields of the stream's configuration. */
-    String config() {
+    @Override
+    public String config() {
         return config;
     }
 
@@ -217,7 +202,7 @@ enum Cases {
         return number % 2 == 0 ? "hot" : "s" + number / 2 % 1000;
     }
 
-    private static void consumer(Session session, String name, String config) throws IOException {
+    static void consumer(Session session, String name, String config) throws IOException {
         String json = "{\"stream_name\":\"SIZES\",\"config\":{\"durable_name\":\"%s\",\"ack_policy\":\"explicit\",%s}}"
                 .formatted(name, config);
         session.request("CONSUMER.CREATE.SIZES." + name, json);

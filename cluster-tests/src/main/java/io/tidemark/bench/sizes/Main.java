@@ -32,11 +32,11 @@ public final class Main {
     private static final int FACTOR = 10;
 
     private final int size;
-    private final List<Cases> cases;
+    private final List<Case> cases;
     private final String server;
     private final PrintStream out;
 
-    private Main(int size, List<Cases> cases, String server, PrintStream out) {
+    private Main(int size, List<Case> cases, String server, PrintStream out) {
         this.size = size;
         this.cases = cases;
         this.server = server;
@@ -46,7 +46,7 @@ public final class Main {
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         if (arguments.length == 1 && arguments[0].equals("list")) {
-            for (Cases each : Cases.values()) {
+            for (Case each : Case.all(true)) {
                 out.printf("  %-16s %s%n", each.label(), each.about());
             }
             return;
@@ -61,7 +61,7 @@ public final class Main {
 
     private static Optional<Main> parse(String[] arguments, PrintStream out) {
         int size = DEFAULT_SIZE;
-        List<Cases> cases = List.of(Cases.values());
+        List<Case> cases = Case.all(arguments.length > 0 && !isUrl(arguments[arguments.length - 1]));
         int at = 0;
         try {
             for (; at + 1 < arguments.length; at += 2) {
@@ -70,7 +70,7 @@ public final class Main {
                     case "--only" -> {
                         cases = new ArrayList<>();
                         for (String name : arguments[at + 1].split(",", -1)) {
-                            cases.add(Cases.named(name));
+                            cases.add(Case.named(name));
                         }
                     }
                     default -> throw new IllegalArgumentException("unknown option " + arguments[at]);
@@ -88,7 +88,7 @@ public final class Main {
     private boolean run() {
         out.printf("%-16s %9s %12s %9s %9s %12s%n", "case", "size", "time", "CPU", "RSS", "disk a unit");
         int failed = 0;
-        for (Cases each : cases) {
+        for (Case each : cases) {
             try {
                 Figures small = measure(each, size);
                 print(each.label(), size, small);
@@ -108,8 +108,8 @@ public final class Main {
         out.printf("%-16s %9d %s%n", label, of, figures.text());
     }
 
-    private Figures measure(Cases work, int of) throws IOException {
-        if (server.startsWith("nats://")) {
+    private Figures measure(Case work, int of) throws IOException {
+        if (isUrl(server)) {
             URI address = URI.create(server);
             return Session.run(new InetSocketAddress(address.getHost(), address.getPort()), Optional.empty(), work, of);
         }
@@ -120,5 +120,9 @@ public final class Main {
             return Session.run(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port), Optional.of(cluster), work, of);
         }
+    }
+
+    private static boolean isUrl(String server) {
+        return server.startsWith("nats://");
     }
 }

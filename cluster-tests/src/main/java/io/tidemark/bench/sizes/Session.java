@@ -2,6 +2,7 @@ package io.tidemark.bench.sizes;
 
 import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.scenario.Api;
+import io.tidemark.bench.scenario.Backup;
 import io.tidemark.bench.scenario.Reply;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.server.Usage;
@@ -11,10 +12,13 @@ import io.tidemark.bench.wire.EventLoop;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -24,40 +28,50 @@ final class Session {
     static final String STREAM = "SIZES";
 
     private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String ACKS = "_INBOX.sizes.";
     private static final String DELIVERIES = "_INBOX.delivered";
     private static final int FETCHED_AT_ONCE = 1000;
 
     private final EventLoop loop;
-    private final Connection connection;
-    private final Api api;
+    private final InetSocketAddress address;
+    private final List<String> others = new ArrayList<>();
     private final Optional<Cluster> server;
     private final byte[] inbox = Connection.ascii(ACKS);
-    private final byte[] payload = new byte[100];
+    private Connection connection;
+    private Api api;
+    private byte[] payload = new byte[100];
     private int expected;
     private int acked;
     private int delivered;
     private double seconds;
     private double cpuSeconds;
 
-    private Session(EventLoop loop, Connection connection, Optional<Cluster> server) {
+    private Session(EventLoop loop, InetSocketAddress address, Optional<Cluster> server) throws IOException {
         this.loop = loop;
-        this.connection = connection;
+        this.address = address;
         this.server = server;
-        api = new Api(loop, connection);
-        connection.subscribe(ACKS + "*", this::ack);
-        connection.subscribe(
-                DELIVERIES, message -> delivered += message.subject().startsWith(STREAM) ? 1 : 0);
+        connect();
     }
 
-    static Figures run(InetSocketAddress address, Optional<Cluster> server, Cases work, int size) throws IOException {
+    private void connect() throws IOException {
+        connection = loop.connect(address);
+        api = new Api(loop, connection);
+        connection.subscribe(ACKS + "*", this::ack);
+        connection.subscribe(DELIVERIES, message -> delivered += message.payloadBytes() == payload.length ? 1 : 0);
+    }
+
+    static Figures run(InetSocketAddress address, Optional<Cluster> server, Case work, int size) throws IOException {
         try (EventLoop loop = new EventLoop()) {
-            Session session = new Session(loop, loop.connect(address), server);
+            Session session = new Session(loop, address, server);
             session.api.ask("STREAM.DELETE." + STREAM, "", LIMIT);
             session.api.createStream(STREAM, 1, work.config());
             work.run(session, size);
             Figures figures = session.figures(size);
-            session.api.request("STREAM.DELETE." + STREAM, "");
+            session.api.ask("STREAM.DELETE." + STREAM, "", LIMIT);
+            for (String other : session.others) {
+                session.request("STREAM.DELETE." + other, "");
+            }
             return figures;
         }
     }
@@ -116,6 +130,13 @@ final class Session {
      */
     void publish(int count, int window, boolean withIds, IntFunction<String> subjectOf) throws IOException {
         int first = expected;
+        publish(count, window, i -> withIds ? "Nats-Msg-Id: " + (first + i) : "", subjectOf);
+    }
+
+    /** @param headersOf lines of headers; empty for none */
+    void publish(int count, int window, IntFunction<String> headersOf, IntFunction<String> subjectOf)
+            throws IOException {
+        int first = expected;
         expected += count;
         loop.run(
                 new Activity() {
@@ -125,9 +146,9 @@ final class Session {
                     public void turn() {
                         while (sent < count && first + sent - acked < window && !connection.full()) {
                             byte[] subject = Connection.ascii(STREAM + "." + subjectOf.apply(sent));
-                            if (withIds) {
-                                byte[] headers =
-                                        Connection.ascii("NATS/1.0\r\nNats-Msg-Id: " + (first + sent) + "\r\n\r\n");
+                            String lines = headersOf.apply(sent);
+                            if (!lines.isEmpty()) {
+                                byte[] headers = Connection.ascii("NATS/1.0\r\n" + lines + "\r\n\r\n");
                                 connection.publishWithHeaders(subject, inbox, sent, headers, payload, payload.length);
                             } else {
                                 connection.publish(subject, inbox, sent, payload, payload.length);
@@ -224,5 +245,81 @@ final class Session {
     void pause(Duration time) throws IOException {
         long until = System.nanoTime() + time.toNanos();
         loop.run(Activity.until(() -> System.nanoTime() >= until, "waiting"), LIMIT);
+    }
+
+    /** The size of what is published from now on. */
+    void payloadBytes(int bytes) {
+        payload = new byte[bytes];
+    }
+
+    /** Creates a stream that is deleted in the end, and returns its name. */
+    String anotherStream(String fields) throws IOException {
+        String name = STREAM + others.size();
+        request("STREAM.CREATE." + name, "{\"name\":\"" + name + "\"," + fields + "}");
+        others.add(name);
+        return name;
+    }
+
+    /** Asks the API for so many messages. */
+    void receive(String subject, String json, int count) throws IOException {
+        int last = delivered + count;
+        connection.publish(
+                Connection.ascii("$JS.API." + subject),
+                Connection.ascii(DELIVERIES),
+                -1,
+                Connection.ascii(json),
+                json.length());
+        loop.run(Activity.until(() -> delivered >= last, "too few messages of " + subject), PATIENCE);
+    }
+
+    void backUp() throws IOException {
+        loop.run(new Backup(connection, STREAM), LIMIT);
+    }
+
+    void awaitMessages(String stream, long count) throws IOException {
+        await(
+                stream + " doesn't come to " + count + " messages",
+                () -> api.streamInfo(stream).numberOf("messages") == count);
+    }
+
+    void awaitDiskBelow(long bytes) throws IOException {
+        await(
+                "the disk isn't given back",
+                () -> diskBytes(ownServer().nodes().get(0).directory()) < bytes);
+    }
+
+    void stopServer() throws IOException {
+        loop.disconnect(connection);
+        ownServer().stop();
+    }
+
+    void startServer() throws IOException {
+        ownServer().startAgain();
+        await("the server doesn't listen", () -> {
+            try {
+                connect();
+                return true;
+            } catch (ConnectException notYet) {
+                return false;
+            }
+        });
+    }
+
+    private Cluster ownServer() {
+        return server.orElseThrow(() -> new CheckFailed("needs a program, not a URL"));
+    }
+
+    private interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    private void await(String failure, Condition condition) throws IOException {
+        long deadlineAt = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.holds()) {
+            if (System.nanoTime() > deadlineAt) {
+                throw new CheckFailed(failure);
+            }
+            pause(Duration.ofMillis(5));
+        }
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class EventLoop implements Closeable {
     /** So often an activity that waits for time, not for messages, gets its turn. */
-    private static final long TICK_MILLIS = 10;
+    private static final long TICK_MILLIS = 1;
 
     private final Selector selector = Selector.open();
     private final List<Connection> connections = new ArrayList<>();

@@ -1,0 +1,74 @@
+package io.tidemark.bench.scenario;
+
+import io.tidemark.bench.check.CheckFailed;
+import io.tidemark.bench.wire.Activity;
+import io.tidemark.bench.wire.Connection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Takes a stream's backup as fast as it comes, and throws it away. */
+public final class Backup implements Activity {
+    private static final String CHUNKS = "_INBOX.backup.chunks";
+    private static final String ANSWER = "_INBOX.backup.answer";
+
+    private long bytes;
+    private boolean isOver;
+
+    public Backup(Connection connection, String stream) {
+        connection.subscribe(ANSWER, answer -> new Reply(answer.payload()).orFail("backup"));
+        connection.subscribe(CHUNKS, chunk -> {
+            bytes += chunk.payloadBytes();
+            isOver = chunk.payloadBytes() == 0;
+            if (isOver && (bytes == 0 || chunk.hasHeaders() && !chunk.headers().startsWith("NATS/1.0 204"))) {
+                throw new CheckFailed("the backup ends after " + bytes + " bytes: " + chunk.headers());
+            }
+            if (chunk.hasReply()) {
+                connection.answer(chunk, new byte[0]);
+            }
+        });
+        byte[] request = Connection.ascii("{\"deliver_subject\":\"" + CHUNKS + "\"}");
+        connection.publish(
+                Api.subject("STREAM.SNAPSHOT." + stream), Connection.ascii(ANSWER), -1, request, request.length);
+    }
+
+    /** How much of their rate sixteen publishers that wait for their acks keep while their stream is backed up. */
+    static Figures besidePublishers(Run run) throws IOException {
+        Backlog.publish(run, 3, 5 * run.load().operations());
+        Connection connection = run.connect();
+        Chore.Step publish =
+                new Chore.Step(run.stream() + ".x", "x".repeat(run.load().payloadBytes()));
+        List<Chore> publishers = IntStream.range(0, 16)
+                .mapToObj(i -> new Chore(connection, "p" + i, Duration.ZERO, round -> List.of(publish)))
+                .toList();
+        long enough = run.load().operations() / 4;
+        double alone = rate(run, publishers, Activity.until(() -> Chore.rounds(publishers) >= enough, "too few acks"));
+        long beginAt = System.nanoTime();
+        double beside = rate(run, publishers, new Backup(run.connect(), run.stream()));
+        return new Figures()
+                .put("msg/s", beside)
+                .put("of the rate before %", 100 * beside / alone)
+                .put("backup s", (System.nanoTime() - beginAt) / 1e9);
+    }
+
+    private static double rate(Run run, List<Chore> publishers, Activity during) throws IOException {
+        long before = Chore.rounds(publishers);
+        long beginAt = System.nanoTime();
+        run.prepare(new AllOf(List.of(new AllOf(publishers), during)));
+        return (Chore.rounds(publishers) - before) * 1e9 / (System.nanoTime() - beginAt);
+    }
+
+    @Override
+    public void turn() {}
+
+    @Override
+    public boolean done() {
+        return isOver;
+    }
+
+    @Override
+    public String progress() {
+        return bytes + " bytes of the backup";
+    }
+}
