@@ -361,6 +361,9 @@ public final class StreamGroups implements LocalStreams {
 
     private StreamResponse messages(Reads reads, ReadMessages read) {
         StreamReader reader = StreamReader.forClients(reads, read.stream(), blocks);
+        if (read.selector().kind() != MessageSelector.Kind.LAST && reader.awaitsRepair()) {
+            throw new UnavailableException(Reason.NOT_HOSTED, "stream " + read.stream() + " is being repaired");
+        }
         StreamResponse.Messages found = new MessageReads(reader, read.selector()).read();
         if (found.lastSequence() == 0 && reader.config() == null) {
             // It may have left and been dropped before this node's image says so.

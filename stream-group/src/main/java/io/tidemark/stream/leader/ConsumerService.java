@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class ConsumerService {
     private static final int MAX_PER_RUN = 1024;
+    private static final long UNFINISHED_RETRY_NANOS = 50_000_000L;
     /** A change of interest may be missed; a push consumer without listeners looks again after so long. */
     private static final long INTEREST_CHECK_NANOS = 2_000_000_000L;
 
@@ -324,10 +325,23 @@ abstract class ConsumerService {
             return;
         }
         int budget = MAX_PER_RUN;
-        while (budget > 0 && (hasTaker() && source.skipDoomed(view) || serveOne(view, nowNanos))) {
+        while (budget > 0 && step(view, nowNanos)) {
             budget--;
         }
         hasMore |= budget == 0;
+    }
+
+    private boolean step(RunView view, long nowNanos) {
+        boolean isDoomed = hasTaker() && !scope.blocks().awaitsRepair(view) && source.isNextDoomed(view);
+        // An ack may make room for a doomed message, which would then stay for ever behind its consumer.
+        if (isDoomed ? scope.retainsByAcks() : scope.blocks().awaitsRepair(view)) {
+            waitsUntil(nowNanos + UNFINISHED_RETRY_NANOS, nowNanos);
+            return false;
+        }
+        if (isDoomed) {
+            source.take();
+        }
+        return isDoomed || serveOne(view, nowNanos);
     }
 
     /** Returns false where nothing more can be done now. */

@@ -23,6 +23,7 @@ final class HeldBlocks {
     private final Removals removals = new Removals();
     private @Nullable Block recent;
     private boolean mayHoldDoomed = true;
+    private boolean mayAwaitRepair = true;
     private long last;
     private int sweptAbove = MIN_SWEPT;
 
@@ -49,7 +50,13 @@ final class HeldBlocks {
         return true;
     }
 
+    /** Takes the place of the blocks that it was merged from: a removal reaches only one block for each sequence. */
     private void hold(Block block) {
+        Map.Entry<Long, Block> before = blocks.floorEntry(block.first);
+        long from = before != null && before.getValue().holds(block.first) ? before.getKey() : block.first;
+        Map<Long, Block> replaced = blocks.subMap(from, block.last + 1);
+        replaced.values().forEach(each -> cache.release(each.held));
+        replaced.clear();
         blocks.put(block.first, block);
         recent = block;
         if (blocks.size() > sweptAbove) {
@@ -67,6 +74,12 @@ final class HeldBlocks {
     boolean holdsDoomed(RunView view) {
         mayHoldDoomed = mayHoldDoomed && !view.reader().doomed().isEmpty();
         return mayHoldDoomed;
+    }
+
+    /** Whether messages can't be read in order yet. */
+    boolean awaitsRepair(RunView view) {
+        mayAwaitRepair = mayAwaitRepair && view.reader().awaitsRepair();
+        return mayAwaitRepair;
     }
 
     /** The cache that all streams of the node share. */
@@ -108,7 +121,9 @@ final class HeldBlocks {
                     stored.deleted(),
                     cache.hold(content),
                     stored.firstSequence() + content.count() - 1);
-            hold(block);
+            if (!awaitsRepair(view)) {
+                hold(block);
+            }
         }
         int index = (int) (sequence - block.first);
         return block.deleted.get(index) ? null : block.message(content, index);

@@ -105,14 +105,10 @@ final class MessageSource {
         return !ahead.isEmpty();
     }
 
-    /** Passes over the next message where it is removed for clients; returns whether it was. */
-    boolean skipDoomed(RunView view) {
+    /** Whether the next message is removed for clients, although it is still stored. */
+    boolean isNextDoomed(RunView view) {
         StoredMessage next = blocks.holdsDoomed(view) ? peek(view) : null;
-        if (next == null || !view.reader().doomed().includes(next)) {
-            return false;
-        }
-        take();
-        return true;
+        return next != null && view.reader().doomed().includes(next);
     }
 
     /** Takes what {@link #peek} showed. */

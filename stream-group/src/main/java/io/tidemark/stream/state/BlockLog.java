@@ -225,6 +225,9 @@ final class BlockLog {
     /** The block with a place for the sequence; null where there is none. */
     @Nullable
     BlockInfo holding(Reads reads, long sequence) {
+        if (totals.mayOverlap()) {
+            return holdingAmongOverlaps(reads, sequence);
+        }
         BlockInfo known = used(sequence);
         if (known != null) {
             return known;
@@ -237,6 +240,18 @@ final class BlockLog {
             remember(info);
             return info;
         }
+    }
+
+    /** The block in which the sequence is alive, or else the outermost one with a place for it. */
+    private @Nullable BlockInfo holdingAmongOverlaps(Reads reads, long sequence) {
+        BlockInfo found = null;
+        try (Cursor cursor = reads.scanBackward(BLOCK_INFO, key(totals.lowestStart(sequence)), key(sequence + 1))) {
+            while ((found == null || !found.isAlive(sequence)) && cursor.next()) {
+                BlockInfo info = decode(cursor);
+                found = info.holds(sequence) ? info : found;
+            }
+        }
+        return found;
     }
 
     /** The last block that starts at or before the sequence; null where there is none. */
@@ -363,7 +378,7 @@ final class BlockLog {
     }
 
     private @Nullable BlockInfo used(long sequence) {
-        Map.Entry<Long, BlockInfo> known = infos == null ? null : infos.floorEntry(sequence);
+        Map.Entry<Long, BlockInfo> known = infos == null || totals.mayOverlap() ? null : infos.floorEntry(sequence);
         return known != null && known.getValue().holds(sequence) ? known.getValue() : null;
     }
 

@@ -25,7 +25,7 @@ final class Cut {
     private final StreamContent content;
     private final Totals totals;
     private final WriteBatch batch;
-    private final List<StreamEffect> effects;
+    private final IndexSweep sweep;
     private final Removal removal;
 
     // Of the blocks that go.
@@ -37,7 +37,7 @@ final class Cut {
     Cut(StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects) {
         this.content = content;
         this.batch = batch;
-        this.effects = effects;
+        sweep = new IndexSweep(content, batch, effects);
         totals = content.totals;
         removal = new Removal(content, position, batch, effects);
     }
@@ -79,7 +79,7 @@ final class Cut {
             return 0;
         }
         measure(goes);
-        if (isLittle(messages, bytes, commands)) {
+        if (isLittle(messages, bytes, commands) || sweep.isRepairing()) {
             return 0;
         }
         SequenceRange range = new SequenceRange(totals.firstSequence, end - 1);
@@ -90,7 +90,7 @@ final class Cut {
         totals.deadBytes -= deadBytes;
         totals.firstSequence = totals.messages == 0 ? totals.lastSequence + 1 : content.blocks.nextLive(batch, end);
         totals.write(batch, content.stream);
-        new IndexSweep(content, batch, effects).begin();
+        sweep.begin();
         removal.report(cause, List.of(range));
         return messages;
     }

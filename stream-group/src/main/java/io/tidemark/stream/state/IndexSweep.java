@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes out of the subjects' index what a {@link Cut} has left there, a part with each {@link #proceed}. The summaries come
- * first, because correcting them takes the rows. Another cut begins it anew.
+ * first, because correcting them takes the rows. Another cut begins it anew. Behind {@link Overlaps} it repairs the summaries instead.
  *
  * <pre>
- * SWEEP_ROW   0 for the summaries, 1 for the rows (1) | the key to go on with
+ * SWEEP_ROW   0 for the summaries, 1 for the rows, 2 for the repair (1) | the key to go on with
  * </pre>
  */
 final class IndexSweep {
     private static final int SUMMARIES = 0;
     private static final int ROWS = 1;
+    private static final int BOUNDS = 2;
 
     /** Of more subjects than this, a reader doesn't count those that are cut off. */
     private static final int MAX_COUNTED = 100_000;
@@ -69,6 +70,15 @@ final class IndexSweep {
         goOnWith(SUMMARIES, prefix);
     }
 
+    void beginRepair() {
+        goOnWith(BOUNDS, prefix);
+    }
+
+    boolean isRepairing() {
+        Bytes row = batch.get(StreamTables.STATE, key(content.stream));
+        return row != null && new BytesReader(row).u8() == BOUNDS;
+    }
+
     private void goOnWith(int part, Bytes from) {
         batch.put(
                 StreamTables.STATE,
@@ -84,11 +94,25 @@ final class IndexSweep {
             return;
         }
         BytesReader place = new BytesReader(row);
-        if (place.u8() == SUMMARIES) {
-            correctSummaries(place.rest(), limit);
-        } else {
-            dropRows(place.rest(), limit);
+        switch (place.u8()) {
+            case SUMMARIES -> correctSummaries(place.rest(), limit);
+            case ROWS -> dropRows(place.rest(), limit);
+            default -> repairBounds(place.rest(), limit);
         }
+    }
+
+    private void repairBounds(Bytes from, long limit) {
+        try (Cursor rows = batch.scan(StreamTables.SUBJECTS, from, prefix.prefixEnd())) {
+            while (rows.next()) {
+                if (work++ == limit) {
+                    goOnWith(BOUNDS, rows.key());
+                    return;
+                }
+                content.subjects.repairBound(
+                        batch, rows.key().slice(prefix.size(), rows.key().size()), SubjectSummary.decode(rows.value()));
+            }
+        }
+        batch.delete(StreamTables.STATE, key(content.stream));
     }
 
     private void correctSummaries(Bytes from, long limit) {

@@ -5,6 +5,7 @@ import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.ConsumerProgress;
 import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamReply;
@@ -108,11 +109,16 @@ final class ProgressJudge {
         // A work queue's are removed at once: they are no more than may be unacked.
         boolean isShared = content.config.retention() == StreamConfig.Retention.INTEREST;
         int limit = isShared ? content.maxRemoved + 1 : Integer.MAX_VALUE;
-        new StreamReader(batch, content.stream).positions(state.filter(), from, last, limit, (first, end) -> {
+        StreamReader.Runs settle = (first, end) -> {
             for (long sequence = first; sequence <= end && settledHere.size() < limit; sequence++) {
                 settledHere.add(sequence);
             }
-        });
+        };
+        StreamReader reader = new StreamReader(batch, content.stream);
+        long readTo = from - 1;
+        do {
+            readTo = reader.positions(state.filter(), readTo + 1, last, limit, settle);
+        } while (readTo < last && settledHere.size() < limit && content.follows(Rules.FORMAT_6));
         settledEnd = Math.max(settledEnd, last + 1);
     }
 

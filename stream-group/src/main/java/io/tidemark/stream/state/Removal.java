@@ -4,6 +4,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamEffect.MessagesRemoved;
@@ -171,8 +172,9 @@ final class Removal {
     boolean markExpired(long cutoffNanos, long limit) {
         long first = content.totals.firstSequence;
         long from = Math.max(first, content.agedFrom);
+        fromOldest = true;
         boolean more = markExpired(from, cutoffNanos, limit);
-        fromOldest = from == first && content.agedFrom <= first;
+        fromOldest &= from == first && content.agedFrom <= first;
         return more;
     }
 
@@ -194,6 +196,7 @@ final class Removal {
                     markOlder(info, cutoffNanos);
                 }
                 spares |= !info.ageless().isEmpty();
+                fromOldest &= !spares || !content.follows(Rules.FORMAT_6);
                 if (spares && isOver) {
                     content.agedFrom = info.lastSequence() + 1;
                     BytesWriter row = new BytesWriter(8).i64(content.agedFrom);

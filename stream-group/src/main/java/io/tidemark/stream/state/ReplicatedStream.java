@@ -455,7 +455,7 @@ final class ReplicatedStream {
         int limit = Math.min(command.limit(), content.maxRemoved);
         if (content.totals.mayOverlap() && content.follows(Rules.FORMAT_6)) {
             new Overlaps(content, position, batch).proceed(limit);
-            effects.add(new StreamEffect.FreeNeeded(stream));
+            new IndexSweep(content, batch, effects).beginRepair();
             return new StreamReply.Done();
         }
         long expireAtNanos = content.totals.expireAtNanos;

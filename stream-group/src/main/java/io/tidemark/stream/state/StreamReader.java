@@ -89,7 +89,12 @@ public final class StreamReader {
 
     /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
     public boolean needsFreeing() {
-        return Unfinished.isLeft(reads, stream) || IndexSweep.isLeft(reads, stream) || totals().mayOverlap();
+        return Unfinished.isLeft(reads, stream) || IndexSweep.isLeft(reads, stream) || awaitsRepair();
+    }
+
+    /** True while a walk in order may miss messages, see {@link Overlaps}. */
+    public boolean awaitsRepair() {
+        return totals().mayOverlap();
     }
 
     public long createdAtNanos() {

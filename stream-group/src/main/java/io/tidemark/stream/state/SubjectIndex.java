@@ -217,6 +217,14 @@ final class SubjectIndex {
         return true;
     }
 
+    /** Builds up to format 5 could move a subject's lower bound past messages that stayed in or between merged blocks. */
+    void repairBound(WriteBatch batch, Bytes subject, SubjectSummary summary) {
+        long first = next(batch, stream, totals, subject, summary, 1);
+        if (first > 0 && first < summary.firstBound) {
+            put(batch, subject, summary.newest(summary.count, first));
+        }
+    }
+
     void clear(WriteBatch batch) {
         Bytes prefix = StreamTables.prefix(stream);
         batch.deleteRange(SUBJECTS, prefix, prefix.prefixEnd());

@@ -136,7 +136,7 @@ final class Totals {
 
     /** A block that holds the sequence doesn't start before this. What is deleted below it needn't be walked over. */
     long lowestStart(long sequence) {
-        return sequence < measuredFrom ? 0 : Math.max(measuredFrom, sequence - longestBlock + 1);
+        return sequence < measuredFrom ? 0 : Math.max(0, sequence - longestBlock + 1);
     }
 
     /** True where whatever the stream holds passes the filter. */

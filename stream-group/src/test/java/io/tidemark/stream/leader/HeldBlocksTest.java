@@ -8,6 +8,7 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import java.util.Collections;
@@ -36,6 +37,24 @@ final class HeldBlocksTest {
 
         assertThat(once).isPositive();
         assertThat(readBytes).isEqualTo(once);
+    }
+
+    @Test
+    void aRemovalReachesAMessageWhoseBlockWasMergedWhileItWasHeld() {
+        HeldBlocks blocks = new HeldBlocks(new BlockCache(1 << 20), 1001);
+        for (int sequence = 1; sequence <= 1001; sequence++) {
+            stream.publish("s.x");
+            if (sequence == 60) {
+                take(blocks, 60);
+            }
+        }
+        take(blocks, 1);
+
+        blocks.removed(new SequenceRange(70, 70));
+
+        try (RunView view = new RunView(new Counted(), LeaderHarness.STREAM)) {
+            assertThat(blocks.find(70, view)).isNull();
+        }
     }
 
     private void take(HeldBlocks blocks, long sequence) {

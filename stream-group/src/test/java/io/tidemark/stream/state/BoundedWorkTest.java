@@ -155,6 +155,21 @@ final class BoundedWorkTest {
     }
 
     @Test
+    void aFilteredConsumerWithoutAcksLetsGoOfAllThatItHasRead() {
+        configure("retention=interest").accept(this);
+        stream.apply(stream.nextConsumer(
+                Configs.withAcks(Configs.consumer("fast", List.of("a.0")), ConsumerConfig.AckPolicy.NONE, -1)));
+        stream.apply(stream.nextConsumer(Configs.consumer("slow", List.of("a.1"))));
+        fill();
+
+        stream.apply(new StreamCommand.RecordProgress(List.of(
+                new ConsumerProgress("fast", List.of(), List.of(new ConsumerProgress.Delivery(MANY, MANY / 2, 1))))));
+        boundedSteps();
+
+        assertThat(stream.reader().state().messages()).isEqualTo(MANY / 2);
+    }
+
+    @Test
     void whatOnlyADeletedConsumerNeededGoesAtOnce() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(Configs.consumer("all", List.of())));

@@ -13,6 +13,8 @@ import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.SubjectFilter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a stream stores is about as much as its messages. */
 final class TidyingTest {
@@ -70,7 +72,9 @@ final class TidyingTest {
     void blocksThatAnEarlierBuildMergedAroundOthersAreSplit() {
         stream.rules = Rules.UP_TO_FORMAT_5;
         publishMixedSizes();
-        assertThat(stream.reader().find(3)).isNull();
+        assertThat(stream.visible()).startsWith(1L, 3L);
+        assertThat(stream.reader().find(2)).isNotNull();
+        assertThat(stream.reader().find(3)).isNotNull();
         assertThat(stream.reader().needsFreeing()).isTrue();
 
         stream.rules = Rules.CURRENT;
@@ -92,6 +96,28 @@ final class TidyingTest {
         stream.free();
 
         assertThat(stored(StreamTables.BLOCKS)).isLessThan(2 * PAYLOAD);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Rules.class)
+    void aMessageThatOutlivesItsMergedNeighboursStaysItsSubjectsFirst(Rules rules) {
+        stream.rules = rules;
+        stream.apply(stream.nextConfigure(Configs.parse(List.of("S", "max_age=5", "allow_msg_ttl=true"))));
+        for (int i = 0; i < 11; i++) {
+            stream.timeNanos += StreamHarness.SECOND;
+            Bytes headers = Bytes.utf8(i == 0 ? "NATS/1.0\r\nNats-TTL: never\r\n\r\n" : "");
+            stream.append(new MessageBlock.Builder(64)
+                    .add(Bytes.utf8("b"), headers, Bytes.EMPTY)
+                    .build());
+        }
+        stream.apply(new StreamCommand.Free(100));
+        stream.apply(new StreamCommand.RemoveExpired(stream.timeNanos));
+        stream.rules = Rules.CURRENT;
+        stream.free();
+
+        stream.purge(FrameOperation.Purge.inSteps("b", 0, 1));
+
+        assertThat(stream.visible()).containsExactly(11L);
     }
 
     private void publishMixedSizes() {
