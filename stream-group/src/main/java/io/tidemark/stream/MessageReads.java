@@ -15,6 +15,9 @@ final class MessageReads {
     /** nats-server answers no more than this many last messages at once. */
     private static final int MAX_LASTS = 1024;
 
+    /** Over so many sequences the lag of a copy is counted exactly. */
+    private static final int MAX_COUNTED = 20_000;
+
     private final StreamReader reader;
     private final MessageSelector selector;
     private final SubjectFilter filter;
@@ -49,14 +52,25 @@ final class MessageReads {
         long bytes = 0;
         try (MessageCursor messages = reader.scan(filter, sequence)) {
             while (found.size() < Math.max(1, selector.batch()) && hasRoom(bytes) && messages.next()) {
-                found.add(messages.message());
-                bytes += bytesOf(messages.message());
+                StoredMessage message = messages.message();
+                found.add(message.apart());
+                bytes += bytesOf(message);
             }
         }
-        long last = found.isEmpty() ? lastSequence : found.get(found.size() - 1).sequence();
-        // Only the answer to a batch says how many follow.
-        long pending = selector.batch() > 0 ? reader.count(filter, last + 1) : 0;
-        return new Messages(found, pending, lastSequence, 0);
+        // Only the answer to a batch says how many follow, and none follows one that isn't full.
+        boolean isFull = selector.batch() > 0 && (found.size() == selector.batch() || !hasRoom(bytes));
+        return new Messages(found, isFull ? following(found) : 0, lastSequence, 0);
+    }
+
+    /** A stream that copies this one reads page after page: far from the end, its lag is estimated by the page. */
+    private long following(List<StoredMessage> page) {
+        long last = page.get(page.size() - 1).sequence();
+        long sequences = lastSequence - last;
+        if (selector.kind() != MessageSelector.Kind.AWAITED || sequences <= MAX_COUNTED) {
+            return reader.count(filter, last + 1);
+        }
+        double density = (double) page.size() / (last - page.get(0).sequence() + 1);
+        return (long) Math.ceil(sequences * density);
     }
 
     private boolean hasRoom(long bytes) {
@@ -90,7 +104,7 @@ final class MessageReads {
             StoredMessage message = reader.find(sequence);
             left--;
             if (message != null) {
-                found.add(message);
+                found.add(message.apart());
                 bytes += bytesOf(message);
             }
         }

@@ -119,7 +119,8 @@ final class EntryMapping {
         if (operation instanceof FrameOperation.Append append) {
             record.setAppend(ProtoBytes.wrap(append.block().bytes()))
                     .setKnowsFeatures(append.knowsFeatures())
-                    .setTooMany(append.tooMany());
+                    .setTooMany(append.tooMany())
+                    .addAllChains(append.chains());
         } else if (operation instanceof FrameOperation.Purge purge) {
             record.setPurge(write(purge));
         } else if (operation instanceof FrameOperation.Delete delete) {
@@ -162,7 +163,8 @@ final class EntryMapping {
                 new FrameOperation.Append(
                         MessageBlock.parse(ProtoBytes.unwrap(record.getAppend())),
                         record.getKnowsFeatures(),
-                        record.getTooMany());
+                        record.getTooMany(),
+                        record.getChainsList());
             case PURGE -> read(record.getPurge());
             case DELETE ->
                 new FrameOperation.Delete(

@@ -2,6 +2,7 @@ package io.tidemark.stream.command;
 
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
+import java.util.List;
 
 /** What a numbered frame carries: everything that a repetition would harm. */
 public sealed interface FrameOperation {
@@ -10,15 +11,30 @@ public sealed interface FrameOperation {
      *
      * @param knowsFeatures false in entries of older logs, whose messages with times to live and batches were refused
      * @param tooMany for how many of the last ones the stream's account has no room
+     * @param chains for each message the number of its chain, {@link #UNCHAINED} or {@link #BROKEN}: behind a message that is
+     *     refused, none of its chain is stored. Empty where the frame has no chain
      */
-    record Append(MessageBlock block, boolean knowsFeatures, int tooMany) implements FrameOperation {
+    record Append(MessageBlock block, boolean knowsFeatures, int tooMany, List<Integer> chains)
+            implements FrameOperation {
+        public static final int UNCHAINED = 0;
+        /** A chain of which an earlier frame had a message that was refused. */
+        public static final int BROKEN = -1;
+
+        public Append {
+            chains = List.copyOf(chains);
+        }
+
+        public Append(MessageBlock block, boolean knowsFeatures, int tooMany) {
+            this(block, knowsFeatures, tooMany, List.of());
+        }
+
         public Append(MessageBlock block) {
             this(block, true, 0);
         }
 
         /** The same where the account has room for the first messages only. */
         public Append upTo(int count) {
-            return new Append(block, knowsFeatures, block.count() - count);
+            return new Append(block, knowsFeatures, block.count() - count, chains);
         }
     }
 

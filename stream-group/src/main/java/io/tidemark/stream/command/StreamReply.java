@@ -73,6 +73,11 @@ public sealed interface StreamReply {
     sealed interface Exceptional {
         int index();
 
+        /** Whether the stream is left without the message. */
+        default boolean isRefusal() {
+            return this instanceof NotStored || this instanceof NotMine;
+        }
+
         /** Stored before under the same id. */
         record Duplicate(int index, long sequence) implements Exceptional {}
 

@@ -73,6 +73,11 @@ public record StreamConfig(
                 StreamPlacement.ANYWHERE);
     }
 
+    /** Whether a backup is still being filled into the stream. */
+    public boolean isBeingRestored() {
+        return subjects.size() == 1 && subjects.get(0).startsWith(StreamOriginRules.FILLING_SUBJECTS);
+    }
+
     public StreamConfig withLimits(StreamLimits changed) {
         return with(replicas, changed, permissions, metadata, features, origins, placement);
     }

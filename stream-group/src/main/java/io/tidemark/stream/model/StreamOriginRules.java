@@ -14,6 +14,9 @@ public final class StreamOriginRules {
     /** A stream that is being restored has a subject that begins like this, and no other one. */
     public static final String HOLDING_SUBJECTS = "_RESTORE.";
 
+    /** The holding subjects since format 6. Restores that stand in older logs have others, and are applied as they were. */
+    public static final String FILLING_SUBJECTS = HOLDING_SUBJECTS + "filling.";
+
     private StreamOriginRules() {}
 
     /** The raw config is needed for what would be filled in otherwise. */

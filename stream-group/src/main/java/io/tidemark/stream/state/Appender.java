@@ -4,6 +4,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
@@ -91,11 +92,15 @@ final class Appender {
     /** Takes what publishers sent: the frame's messages. */
     FrameOutcome.Appended append(FrameOperation.Append given) {
         hasRoomFor = frame.count() - given.tooMany();
-        content.dedup.expire(batch, position.timeNanos(), config.duplicateWindowNanos(), 2);
+        expireIds();
+        Chains chains = new Chains(given.chains());
         MessageBlock.Walk walk = frame.walk();
         while (walk.next()) {
             Touched subject = touch(walk);
-            if (isNearMine && !given.knowsFeatures() && Judge.wasRefused(config, walk)) {
+            if (chains.isBroken(walk.index(), exceptions)) {
+                exceptions.add(
+                        new Exceptional.NotStored(walk.index(), JetStreamApiError.FAST_BATCH_UNKNOWN.rejected()));
+            } else if (isNearMine && !given.knowsFeatures() && Judge.wasRefused(config, walk)) {
                 exceptions.add(new Exceptional.NotStored(
                         walk.index(), JetStreamApiError.STREAM_INVALID_CONFIG.with("not supported then")));
             } else if (isNearMine) {
@@ -112,7 +117,7 @@ final class Appender {
     void appendOwn() {
         MessageBlock.Walk walk = frame.walk();
         while (walk.next()) {
-            accept(walk, overlay.touch(walk.subjectBytes()), headersOf(walk));
+            accept(walk, overlay.touch(walk.subjectBytes()), PublishHeaders.of(walk));
         }
         finish();
     }
@@ -124,13 +129,17 @@ final class Appender {
      */
     @Nullable
     Exceptional appendTaken(boolean heedsLimits) {
+        expireIdsOfCopies();
+        if (frame.count() > 0) {
+            Counters.noteSourcing(content, batch);
+        }
         Exceptional refused = null;
         MessageBlock.Walk walk = frame.walk();
         while (refused == null && walk.next()) {
-            PublishHeaders headers = headersOf(walk);
+            PublishHeaders headers = CopiedHeaders.sourced(content, walk);
             if (!judge.isDuplicate(headers)) {
-                Touched subject = overlay.touch(walk.subjectBytes());
-                refused = heedsLimits ? judge.judgeRoom(walk, subject, headers) : null;
+                Touched subject = touchCopy(walk);
+                refused = heedsLimits ? judge.judgeCopy(walk, subject, headers) : null;
                 if (refused == null) {
                     accept(walk, subject, headers);
                 }
@@ -152,11 +161,11 @@ final class Appender {
     /** Stores all messages of an atomic batch, or none: then it returns why. */
     @Nullable
     Rejected appendBatch() {
-        return appendWhole(Appender::headersOf);
+        return appendWhole(PublishHeaders::of);
     }
 
     private @Nullable Rejected appendWhole(Function<MessageBlock.Walk, PublishHeaders> headersOf) {
-        Rejected refusal = judgeWhole(headersOf);
+        Rejected refusal = BatchTrial.refusal(content, position, batch, frame, headersOf);
         if (refusal == null) {
             MessageBlock.Walk walk = frame.walk();
             while (walk.next()) {
@@ -165,33 +174,6 @@ final class Appender {
             finish();
         }
         return refusal;
-    }
-
-    private @Nullable Rejected judgeWhole(Function<MessageBlock.Walk, PublishHeaders> headersOf) {
-        Overlay trial = new Overlay(content, batch);
-        Judge all = new Judge(content, position, batch, trial, Judge.Scope.BATCH);
-        MessageBlock.Walk walk = frame.walk();
-        while (walk.next()) {
-            PublishHeaders headers = headersOf.apply(walk);
-            Touched subject = trial.touch(form.subject(walk));
-            Exceptional exception = all.judge(walk, subject, headers);
-            if (exception != null) {
-                return exception instanceof Exceptional.NotStored refused
-                        ? refused.reason()
-                        : JetStreamApiError.BATCH_DUPLICATE.rejected();
-            }
-            long sequence = trial.lastSequence() + 1;
-            if (headers.messageId != null && config.duplicateWindowNanos() > 0) {
-                trial.remember(Bytes.utf8(headers.messageId), sequence);
-            }
-            trial.use(sequence, position.timeNanos());
-            if (subject.wanted) {
-                long size = Limits.messageBytes(
-                        config.storage(), subject.subject.size(), walk.headerSize(), walk.payloadSize());
-                trial.add(subject, new Place(sequence, sequence, size), walk.index(), Bytes.EMPTY);
-            }
-        }
-        return null;
     }
 
     /**
@@ -205,6 +187,8 @@ final class Appender {
      */
     @Nullable
     Exceptional place(List<SequenceRange> places, long lastSequence, boolean heedsLimits) {
+        expireIdsOfCopies();
+        Counters.noteRestored(content, batch, frame);
         Exceptional refused = null;
         MessageBlock.Walk walk = frame.walk();
         for (SequenceRange range : places) {
@@ -212,9 +196,9 @@ final class Appender {
                     refused == null && sequence <= range.last() && walk.next();
                     sequence++) {
                 if (sequence > overlay.lastSequence()) {
-                    Touched subject = overlay.touch(walk.subjectBytes());
-                    PublishHeaders headers = placedHeaders(walk);
-                    refused = heedsLimits ? judge.judgeRoom(walk, subject, headers) : null;
+                    Touched subject = touchCopy(walk);
+                    PublishHeaders headers = CopiedHeaders.placed(content, walk, position.timeNanos());
+                    refused = heedsLimits ? judge.judgeCopy(walk, subject, headers) : null;
                     if (refused == null) {
                         accept(walk, subject, headers, sequence);
                     }
@@ -227,6 +211,23 @@ final class Appender {
         }
         finish();
         return refused;
+    }
+
+    /** Forgets more ids than one command adds. */
+    private void expireIds() {
+        content.dedup.expire(batch, position.timeNanos(), config.duplicateWindowNanos(), 2);
+    }
+
+    private void expireIdsOfCopies() {
+        if (content.follows(Rules.FORMAT_6)) {
+            expireIds();
+        }
+    }
+
+    /** The stream's own transform holds for what it copies. A backup's subjects have passed it already. */
+    private Touched touchCopy(MessageBlock.Walk walk) {
+        boolean isMapped = form.isMapped() && content.follows(Rules.FORMAT_6) && !config.isBeingRestored();
+        return overlay.touch(isMapped ? form.subject(walk) : walk.subjectBytes());
     }
 
     private Touched touch(MessageBlock.Walk walk) {
@@ -249,26 +250,8 @@ final class Appender {
         return false;
     }
 
-    /** The headers of a message that was judged elsewhere: only ids and times to live mean something here. */
-    private PublishHeaders placedHeaders(MessageBlock.Walk walk) {
-        if (!config.permissions().allowMessageTtl() && config.duplicateWindowNanos() == 0) {
-            return PublishHeaders.NONE;
-        }
-        PublishHeaders headers = headersOf(walk);
-        if (headers != PublishHeaders.NONE) {
-            headers.rollup = null;
-            headers.counter = null;
-            headers.schedule = null;
-        }
-        return headers;
-    }
-
-    private static PublishHeaders headersOf(MessageBlock.Walk walk) {
-        return walk.headerSize() == 0 ? PublishHeaders.NONE : PublishHeaders.scan(walk.headers());
-    }
-
     private void take(MessageBlock.Walk walk, Touched subject) {
-        PublishHeaders headers = headersOf(walk);
+        PublishHeaders headers = PublishHeaders.of(walk);
         Exceptional exception = judge.judgeSize(walk);
         if (exception != null) {
             exceptions.add(exception);
@@ -346,7 +329,7 @@ final class Appender {
         if (firstAccepted == 0) {
             firstAccepted = sequence;
         }
-        if (headers.messageId != null && config.duplicateWindowNanos() > 0) {
+        if (headers.messageId != null && isInDuplicateWindow(walk)) {
             overlay.remember(Bytes.utf8(headers.messageId), sequence);
         }
         if (!subject.wanted) {
@@ -368,6 +351,13 @@ final class Appender {
         }
     }
 
+    /** A message that keeps the time it had elsewhere may have left the window long ago. */
+    private boolean isInDuplicateWindow(MessageBlock.Walk walk) {
+        long now = position.timeNanos();
+        long ageNanos = content.follows(Rules.FORMAT_6) ? Math.max(0, now - walk.timeNanos(now)) : 0;
+        return ageNanos < config.duplicateWindowNanos();
+    }
+
     private boolean isFull(Touched subject) {
         long max = config.limits().maxMessagesPerSubject();
         return max > 0 && subject.count() >= max;
@@ -385,7 +375,7 @@ final class Appender {
         content.totals.holdsOthers |= !isNearMine;
         long timeNanos = walk.timeNanos(position.timeNanos());
         long ttlNanos = form.ttlNanos(headers);
-        BigInteger sum = form.counterAfter(into, headers);
+        BigInteger sum = form.counterAfter(walk, into, headers);
         Rewritten changed = form.rewrite(walk, into, headers, ttlNanos);
         if (sum != null) {
             exceptions.add(new Exceptional.Counted(walk.index(), sum.toString()));

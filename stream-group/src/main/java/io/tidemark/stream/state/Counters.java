@@ -2,6 +2,11 @@ package io.tidemark.stream.state;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
+import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
+import io.tidemark.stream.model.HeaderBlock;
+import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.OriginMark;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.state.Overlay.Touched;
 import java.math.BigInteger;
@@ -13,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class Counters {
     private static final Pattern PAYLOAD = Pattern.compile("\\{\\s*\"val\"\\s*:\\s*\"(-?\\d+)\"\\s*}");
     private static final Pattern INCREMENT = Pattern.compile("[+-]?\\d+");
+
+    /**
+     * A row among the {@link SourcePositions}: the stream's counters name all that sources have contributed to them. A stream
+     * that began to copy before format 6 lacks it: its sums hold contributions that no header names.
+     */
+    private static final String ALL_NAMED = ".counters";
 
     private Counters() {}
 
@@ -26,14 +37,63 @@ final class Counters {
         if (subject.counter == null) {
             SubjectSummary written = subject.written;
             StoredMessage last = written == null ? null : content.blocks.find(reads, written.last.sequence());
-            Matcher payload = PAYLOAD.matcher(
-                    last == null ? "{\"val\":\"0\"}" : last.payload().utf8());
-            subject.counter = payload.matches() ? new BigInteger(payload.group(1)) : null;
+            subject.counter = last == null ? BigInteger.ZERO : sum(last.payload());
+            String sources = last == null ? null : HeaderBlock.value(last.headers(), CounterSources.HEADER);
+            subject.counterSources = sources == null ? "" : sources;
         }
         return subject.counter;
     }
 
     static Bytes payload(BigInteger value) {
         return Bytes.utf8("{\"val\":\"" + value + "\"}");
+    }
+
+    /** Null where the payload holds none. */
+    static @Nullable BigInteger sum(Bytes payload) {
+        Matcher sum = PAYLOAD.matcher(payload.utf8());
+        return sum.matches() ? new BigInteger(sum.group(1)) : null;
+    }
+
+    /** Whether the stream counts, and its messages carry their {@link CounterSources}. */
+    static boolean keepsSources(StreamContent content) {
+        return content.config.features().allowCounter() && content.follows(Rules.FORMAT_6);
+    }
+
+    /**
+     * Notes a source's new sum among the subject's sources, and returns by how much it has grown. The message's own increment
+     * would miss those that the source has dropped before they were copied.
+     */
+    static BigInteger contribute(
+            StreamContent content,
+            Reads reads,
+            Touched subject,
+            OriginMark origin,
+            BigInteger sum,
+            BigInteger increment) {
+        CounterSources sources = new CounterSources(subject.counterSources);
+        BigInteger before = sources.put(origin, sum);
+        subject.counterSources = sources.header();
+        if (before != null) {
+            return sum.subtract(before);
+        }
+        return SourcePositions.read(reads, content.stream, ALL_NAMED, "") > 0 ? sum : increment;
+    }
+
+    /** Called before messages of a source are stored. */
+    static void noteSourcing(StreamContent content, WriteBatch batch) {
+        if (keepsSources(content) && !SourcePositions.isAny(batch, content.stream)) {
+            SourcePositions.write(batch, content.stream, ALL_NAMED, 1, "");
+        }
+    }
+
+    /** Called with the messages of a backup: they show whether their stream named its sources' contributions. */
+    static void noteRestored(StreamContent content, WriteBatch batch, MessageBlock messages) {
+        MessageBlock.Walk walk = messages.walk();
+        while (keepsSources(content) && walk.next()) {
+            if (HeaderBlock.value(walk.headers(), CounterSources.HEADER) != null) {
+                noteSourcing(content, batch);
+                return;
+            }
+        }
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * What one stream has to do with its messages at certain times, judged by the log's time and done in bounded steps: see
- * {@link #take}. A row outlives its message: whoever takes it looks whether the message is still there. One thread.
+ * {@link #due}. A row outlives its message: whoever takes it looks whether the message is still there. One thread.
  */
 final class DueTable {
     private final int stream;
@@ -72,23 +72,22 @@ final class DueTable {
         }
     }
 
-    /** Takes out up to {@code limit} rows whose time has come, the earliest first. */
-    List<Row> take(WriteBatch batch, long nowNanos, int limit) {
+    /** Up to {@code limit} rows whose time has come, the earliest first. */
+    List<Row> due(Reads reads, long nowNanos, int limit) {
         List<Row> due = new ArrayList<>();
         Bytes end = key(nowNanos + 1, 0);
-        try (Cursor cursor = batch.scan(DUE, from, end)) {
+        try (Cursor cursor = reads.scan(DUE, from, end)) {
             while (due.size() < limit && cursor.next()) {
                 due.add(row(cursor));
             }
         }
-        for (Row row : due) {
-            batch.delete(DUE, key(row.atNanos, row.sequence));
-        }
-        if (!due.isEmpty()) {
-            Row last = due.get(due.size() - 1);
-            from = key(last.atNanos, last.sequence + 1);
-        }
         return due;
+    }
+
+    /** Takes out the row, which is the earliest. */
+    void take(WriteBatch batch, Row row) {
+        batch.delete(DUE, key(row.atNanos, row.sequence));
+        from = key(row.atNanos, row.sequence + 1);
     }
 
     /** As the static one. */

@@ -2,6 +2,7 @@ package io.tidemark.stream.state;
 
 import io.tidemark.raft.Position;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
@@ -10,6 +11,11 @@ import java.util.List;
 
 /** Does what a stream has to do by now, and says when it wants to be asked again. One command's. */
 final class DueWork {
+    /** What schedules publish in one command is held in memory: beyond this the others wait for the next one. */
+    private static final int MAX_PRODUCED_BYTES = 4 << 20;
+
+    private static final long RESTORE_WAIT_NANOS = 1_000_000_000L;
+
     private final StreamContent content;
     private final Position position;
     private final WriteBatch batch;
@@ -24,9 +30,18 @@ final class DueWork {
 
     /** Works off up to {@code limit} rows. */
     void run(int limit) {
+        if (content.follows(Rules.FORMAT_6) && content.config.isBeingRestored()) {
+            // Markers and scheduled messages would take the sequences of messages that are still to come.
+            effects.add(new StreamEffect.DueAt(content.stream, position.timeNanos() + RESTORE_WAIT_NANOS));
+            return;
+        }
         List<Long> expired = new ArrayList<>();
         MessageBlock.Builder produced = new MessageBlock.Builder(0);
-        for (DueTable.Row row : content.due.take(batch, position.timeNanos(), limit)) {
+        for (DueTable.Row row : content.due.due(batch, position.timeNanos(), limit)) {
+            if (produced.size() >= MAX_PRODUCED_BYTES && content.follows(Rules.FORMAT_6)) {
+                break;
+            }
+            content.due.take(batch, row);
             switch (row.kind()) {
                 case EXPIRE -> expired.add(row.sequence());
                 case PUBLISH -> publish(row.sequence(), produced);

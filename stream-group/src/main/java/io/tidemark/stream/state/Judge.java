@@ -98,11 +98,29 @@ final class Judge {
         return judgeLimits(walk, subject, headers);
     }
 
-    /** Null where there is room for a message that another stream had: nothing else of it is judged again. */
+    /** Null where there is room for a message that another stream had, and a counter can count it. */
     @Nullable
-    Exceptional judgeRoom(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+    Exceptional judgeCopy(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         Exceptional exception = judgeSize(walk);
+        if (exception == null && Counters.keepsSources(content)) {
+            exception = judgeSourcedCounter(walk, subject, headers);
+        }
         return exception != null || !subject.wanted ? exception : judgeLimits(walk, subject, headers);
+    }
+
+    private @Nullable Exceptional judgeSourcedCounter(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+        if (headers.counter == null) {
+            return refused(walk.index(), JetStreamApiError.COUNTER_INCREMENT_MISSING);
+        }
+        if (Counters.increment(headers.counter) == null) {
+            return refused(walk.index(), JetStreamApiError.COUNTER_INCREMENT_INVALID);
+        }
+        if (Counters.sum(walk.payload()) == null || Counters.value(content, reads, subject) == null) {
+            return refused(walk.index(), JetStreamApiError.COUNTER_BROKEN);
+        }
+        return walk.headerSize() + subject.counterSources.length() > MAX_HEADER_BYTES
+                ? refused(walk.index(), JetStreamApiError.HEADERS_TOO_LARGE)
+                : null;
     }
 
     private @Nullable Exceptional judgeLimits(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
@@ -245,8 +263,12 @@ final class Judge {
                 : null;
     }
 
+    static boolean permitsRollups(StreamConfig config) {
+        return config.permissions().allowRollup() && !config.permissions().denyPurge();
+    }
+
     private @Nullable Rejected judgeRollup(String rollup) {
-        if (!config.permissions().allowRollup() || config.permissions().denyPurge()) {
+        if (!permitsRollups(config)) {
             return JetStreamApiError.ROLLUP_FAILED.with("rollup not permitted");
         }
         String value = rollup.toLowerCase(Locale.ROOT);

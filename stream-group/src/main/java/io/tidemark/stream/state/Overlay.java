@@ -46,6 +46,9 @@ final class Overlay {
         @Nullable
         BigInteger counter;
 
+        /** The counter's {@link CounterSources} as a header holds them, looked up with its value; empty for none. */
+        String counterSources = "";
+
         private long added;
         private @Nullable Place first;
         private @Nullable Place last;

@@ -1,6 +1,7 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.MessageBlock;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,10 @@ final class PublishHeaders {
     }
 
     private PublishHeaders() {}
+
+    static PublishHeaders of(MessageBlock.Walk message) {
+        return message.headerSize() == 0 ? NONE : scan(message.headers());
+    }
 
     static PublishHeaders scan(Bytes block) {
         byte[] array = block.array();

@@ -3,6 +3,7 @@ package io.tidemark.stream.state;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 
@@ -25,6 +26,13 @@ public final class SourcePositions {
         long sequence = reader.i64();
         String known = reader.rest().utf8();
         return known.isEmpty() || origin.isEmpty() || known.equals(origin) ? sequence : 0;
+    }
+
+    static boolean isAny(Reads reads, int stream) {
+        Bytes all = key(stream, "");
+        try (Cursor rows = reads.scan(StreamTables.STATE, all, all.prefixEnd())) {
+            return rows.next();
+        }
     }
 
     static void write(WriteBatch batch, int stream, String source, long sequence, String origin) {

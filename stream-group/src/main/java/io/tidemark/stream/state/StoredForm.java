@@ -5,6 +5,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.OriginMark;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.SubjectMapper;
 import io.tidemark.stream.state.Overlay.Touched;
@@ -55,14 +56,22 @@ final class StoredForm {
         return isRaised ? Math.max(ttlNanos, config.features().deleteMarkerTtlNanos()) : ttlNanos;
     }
 
-    /** The counter's value with the message's increment; null where it isn't one. */
+    /** The counter's value with the message's increment; null where it isn't one. The increment in a sourced
+     * message's {@code headers} becomes what it has added here. */
     @Nullable
-    BigInteger counterAfter(Touched subject, PublishHeaders headers) {
+    BigInteger counterAfter(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         if (headers.counter == null || !config.features().allowCounter()) {
             return null;
         }
         BigInteger before = Objects.requireNonNull(Counters.value(content, reads, subject));
-        subject.counter = before.add(Objects.requireNonNull(Counters.increment(headers.counter)));
+        BigInteger increment = Objects.requireNonNull(Counters.increment(headers.counter));
+        if (headers.streamSource != null && Counters.keepsSources(content)) {
+            OriginMark origin = OriginMark.parse(headers.streamSource).orElseThrow();
+            BigInteger sum = Objects.requireNonNull(Counters.sum(walk.payload()));
+            increment = Counters.contribute(content, reads, subject, origin, sum, increment);
+            headers.counter = increment.toString();
+        }
+        subject.counter = before.add(increment);
         return subject.counter;
     }
 
@@ -83,11 +92,27 @@ final class StoredForm {
         }
         if (headers.counter != null && config.features().allowCounter()) {
             payload = Counters.payload(Objects.requireNonNull(subject.counter));
+            if (Counters.keepsSources(content)) {
+                Bytes counted = headers.streamSource == null
+                        ? stored
+                        : HeaderBlock.replace(stored, "Nats-Incr", headers.counter);
+                return new Rewritten(subject.subject, withSources(counted, subject.counterSources), payload);
+            }
         }
         boolean isSame = stored.size() == came.size()
                 && stored.equals(came)
                 && payload.size() == walk.payloadSize()
                 && subject.subject.equals(walk.subjectBytes());
         return isSame ? null : new Rewritten(subject.subject, stored, payload);
+    }
+
+    /** The sources that a message names when it comes aren't this counter's. */
+    private static Bytes withSources(Bytes headers, String sources) {
+        if (HeaderBlock.value(headers, CounterSources.HEADER) == null) {
+            return sources.isEmpty() ? headers : HeaderBlock.with(headers, CounterSources.HEADER, sources);
+        }
+        return sources.isEmpty()
+                ? HeaderBlock.without(headers, CounterSources.HEADER::equals)
+                : HeaderBlock.replace(headers, CounterSources.HEADER, sources);
     }
 }

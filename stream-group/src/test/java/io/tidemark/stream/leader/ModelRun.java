@@ -132,6 +132,10 @@ final class ModelRun {
         StreamLimits limits = model.config.limits();
         StreamConfig changed = model.config.withLimits(new StreamLimits(
                 -1, messages, -1, ageNanos, perSubject, -1, limits.discard(), limits.discardNewPerSubject()));
+        configure(changed);
+    }
+
+    void configure(StreamConfig changed) {
         stream.configure(changed);
         model.configure(changed);
     }

@@ -116,6 +116,17 @@ sealed interface ModelStep {
         }
     }
 
+    /** @param leaderLeaves a replica leads from then on that knows only what is stored */
+    record ChangeReplicas(int replicas, boolean leaderLeaves) implements ModelStep {
+        @Override
+        public void happenTo(ModelRun run) {
+            run.configure(run.model.config.withReplicas(replicas));
+            if (leaderLeaves) {
+                run.loseLeader(true);
+            }
+        }
+    }
+
     /** The leader dies, or its whole process, and nobody was warned. */
     record LoseLeader(boolean restarts) implements ModelStep {
         @Override
@@ -131,7 +142,7 @@ sealed interface ModelStep {
 
     static ModelStep random(SplittableRandom random, Retention retention) {
         String name = "c" + random.nextInt(3);
-        return switch (random.nextInt(40)) {
+        return switch (random.nextInt(41)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> new Publish(drafts(random));
             case 8, 9 ->
                 new PublishInBatch(
@@ -162,6 +173,7 @@ sealed interface ModelStep {
                         0,
                         true);
             case 36 -> new LoseLeader(random.nextBoolean());
+            case 37 -> new ChangeReplicas(1 + random.nextInt(5), random.nextBoolean());
             default -> new Pass(1 + random.nextInt(12));
         };
     }
