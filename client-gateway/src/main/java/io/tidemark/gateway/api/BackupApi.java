@@ -137,7 +137,7 @@ final class BackupApi {
         }
         String id = RandomName.of(ID_LENGTH);
         String chunks = RESTORE_CHUNK + call.streamName() + "." + id;
-        return call.with(BackupJson.readRestore(call.body(), StreamOriginRules.HOLDING_SUBJECTS + id), request -> {
+        return call.with(BackupJson.readRestore(call.body(), StreamOriginRules.FILLING_SUBJECTS + id), request -> {
             if (!request.config().raw().name().equals(call.streamName())) {
                 return call.refused(JetStreamApiError.STREAM_NAME_MISMATCH);
             }
@@ -146,7 +146,7 @@ final class BackupApi {
                 return call.refused(JetStreamApiError.NO_LIMITS);
             }
             return call.with(
-                    StreamConfigRules.completeNew(request.config(), limits.server()),
+                    StreamConfigRules.completeUpdate(request.config(), limits.server()),
                     config -> call.with(StreamConfigRules.completeNew(request.hidden(), limits.server()), hidden -> {
                         if (index.find(call.account(), call.streamName()) != null) {
                             return call.refused(JetStreamApiError.STREAM_NAME_IN_USE_FOR_RESTORE);

@@ -136,7 +136,9 @@ final class SnapshotJob {
         try (BackupWriter writer = new BackupWriter(out, BackupJson.state(state, consumers.size()), nowNanos)) {
             for (ConsumerStatus consumer : consumers) {
                 writer.consumer(
-                        new ArchivedConsumer(consumer.config().name(), BackupJson.consumer(consumer)), nowNanos);
+                        new ArchivedConsumer(
+                                consumer.config().name(), BackupJson.consumer(consumer, state.lastSequence())),
+                        nowNanos);
             }
             long next = Math.max(1, state.firstSequence());
             while (next <= state.lastSequence()) {

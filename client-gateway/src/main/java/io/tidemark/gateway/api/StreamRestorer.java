@@ -103,7 +103,7 @@ final class StreamRestorer {
         try {
             awaitConfig(stream, created.revision());
             for (int i = 0; i < consumers.size(); i++) {
-                restore(stream, contents.consumers().get(i).name(), consumers.get(i));
+                restore(stream, contents.consumers().get(i).name(), consumers.get(i), lastSequence);
             }
             fill(stream, reader, lastSequence);
             for (StreamCommand.Take position : positions.values()) {
@@ -134,7 +134,7 @@ final class StreamRestorer {
     }
 
     /** Before there are messages, so that none is delivered by its old position, and none goes for lack of interest. */
-    private void restore(int stream, String name, RestoredConsumer consumer) throws IOException {
+    private void restore(int stream, String name, RestoredConsumer consumer, long lastSequence) throws IOException {
         ConsumerConfig complete =
                 accepted(ConsumerConfigRules.complete(consumer.config().named(name), config, limits.server(), name));
         MetaReply.Put put = put(services.meta()
@@ -146,7 +146,9 @@ final class StreamRestorer {
         propose(
                 stream,
                 new StreamCommand.ResetConsumer(
-                        put.consumerId(), consumer.floorStream() + 1, consumer.floorConsumer()));
+                        put.consumerId(),
+                        BackupJson.floorWithin(lastSequence, complete, consumer.floorStream()) + 1,
+                        consumer.floorConsumer()));
     }
 
     private void fill(int stream, BackupReader reader, long lastSequence) throws IOException {

@@ -4,6 +4,7 @@ import io.tidemark.gateway.json.GoValue.Place;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.model.Checked;
+import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfigRequest;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StreamConfigRequest;
@@ -33,7 +34,7 @@ public final class BackupJson {
 
     private static final FieldTable<RestoreDraft, Void> RESTORE = FieldTable.<RestoreDraft, Void>strict(
                     "JSApiStreamRestoreRequest")
-            .input("config", (draft, value, place) -> draft.config = value)
+            .input("config", (draft, value, place) -> draft.config = beforeSealing(value))
             .nested("state", STATE, null);
 
     private static final FieldTable<ConsumerDraft, Void> FLOOR = FieldTable.<ConsumerDraft, Void>lenient("SequencePair")
@@ -61,7 +62,8 @@ public final class BackupJson {
      * A stream that is to be restored.
      *
      * @param config as asked for
-     * @param hidden the same, but with one subject that nobody publishes to, and not sealed: for as long as it is filled
+     * @param hidden the same, but with one subject that nobody publishes to, not sealed, and doing nothing by
+     *     itself: for as long as it is filled
      * @param lastSequence 0 where the request doesn't say
      */
     public record RestoreRequest(
@@ -105,21 +107,41 @@ public final class BackupJson {
     }
 
     /** A consumer's entry. What it has delivered and nobody has acknowledged will be delivered again. */
-    public static Bytes consumer(ConsumerStatus status) {
+    public static Bytes consumer(ConsumerStatus status, long lastSequence) {
+        long floor = floorWithin(lastSequence, status.config(), status.floorStreamSequence());
         return Json.object(json -> {
             ConsumerConfigJson.writeListed(json, status.config());
             json.object("state", state -> {
-                writeFloor(state, "delivered", status);
-                writeFloor(state, "ack_floor", status);
+                writeFloor(state, "delivered", status, floor);
+                writeFloor(state, "ack_floor", status, floor);
             });
         });
     }
 
-    private static void writeFloor(Json json, String name, ConsumerStatus status) {
+    /**
+     * A consumer's floor in a backup that ends at {@code lastSequence}. The consumer may have got further while the backup was
+     * made; the restored stream gives those sequences to other messages.
+     */
+    public static long floorWithin(long lastSequence, ConsumerConfig config, long floor) {
+        return Math.min(floor, Math.max(lastSequence, config.start().sequence() - 1));
+    }
+
+    private static void writeFloor(Json json, String name, ConsumerStatus status, long floor) {
         json.object(
                 name,
                 pair -> pair.number("consumer_seq", status.floorConsumerSequence())
-                        .number("stream_seq", status.floorStreamSequence()));
+                        .number("stream_seq", floor));
+    }
+
+    /** Sealing makes a stream discard new messages, which nobody may ask for beside counters or schedules. */
+    private static Object beforeSealing(Object config) {
+        boolean isForced =
+                isSet(config, "sealed") && (isSet(config, "allow_msg_counter") || isSet(config, "allow_msg_schedules"));
+        return isForced ? without(config, "discard") : config;
+    }
+
+    private static boolean isSet(Object tree, String field) {
+        return tree instanceof Map<?, ?> map && map.get(field) instanceof Boolean flag && flag;
     }
 
     private static Object without(Object tree, String field) {
@@ -170,6 +192,9 @@ public final class BackupJson {
             Map<Object, Object> hidden = new LinkedHashMap<>(config);
             hidden.put("subjects", List.of(subject));
             hidden.remove("sealed");
+            // What goes by age may leave a marker, which would take the sequence of a message that is still to come.
+            hidden.remove("max_age");
+            hidden.remove("republish");
             // Whatever comes from other streams has to wait, too.
             hidden.remove("mirror");
             hidden.remove("mirror_direct");

@@ -57,11 +57,13 @@ final class Catalogue {
                 stream.config(), config, mattersWhoElse ? consumers(stream) : List.of());
     }
 
-    /** A stream that is to get dead letters must be there when it is named, in place of another one or of none. */
+    /** A stream that is to get dead letters must be there when it is named, in place of another one or of none. Backups are
+     * restored in any order: their letters wait for it. */
     static Optional<Rejected> refuseDeadLetters(
             MetaImage image, StreamAssignment stream, @Nullable ConsumerConfig before, ConsumerConfig config) {
         ConsumerExtension extension = config.extension();
-        if (before != null && before.extension().deadLetters().equals(extension.deadLetters())) {
+        if (stream.config().isBeingRestored()
+                || before != null && before.extension().deadLetters().equals(extension.deadLetters())) {
             return Optional.empty();
         }
         return extension.refuseTarget(

@@ -17,6 +17,7 @@ import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.StreamOriginRules;
 import io.tidemark.stream.model.WantedConsumer;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +60,14 @@ class CatalogueTest {
         assertThat(meta.apply(createStream(2, stream("A", "a"), "n1"))).isEqualTo(new MetaReply.Put(2, 1, "", false));
         assertThat(meta.refusal(createStream(2, stream("A", "a", "b"), "n1")))
                 .isEqualTo(JetStreamApiError.STREAM_NAME_IN_USE);
+    }
+
+    @Test
+    void aStreamIsRestoredBeforeTheOneForItsDeadLetters() {
+        meta.apply(createStream(1, stream("A", StreamOriginRules.FILLING_SUBJECTS + "id"), "n1"));
+        ConsumerConfig worker = consumer("w").withMetadata(Map.of("tidemark.dead-letters", "DEAD"));
+
+        assertThat(meta.apply(putConsumer(1, "w", worker, Action.CREATE))).isInstanceOf(MetaReply.Put.class);
     }
 
     @Test
