@@ -17,6 +17,8 @@ import io.tidemark.stream.command.StreamResponse.Messages;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.Subject;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,10 @@ final class MessageApi {
     private static final Messages NOTHING = new Messages(List.of(), 0, 0, 0);
 
     private static final long MAX_BATCH_BYTES = 64 << 20;
+    /** Small messages take far more memory than their bytes. */
+    private static final int MAX_BATCH_MESSAGES = 100_000;
+    /** How long a stream may be silent before a mirror answers for it: less than clients wait. */
+    private static final Duration BEFORE_MIRROR = Duration.ofSeconds(2);
 
     private final ApiServices services;
     private final StreamIndex index;
@@ -47,7 +53,8 @@ final class MessageApi {
             if (stream == null) {
                 return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
             }
-            return read(stream, query.selector()).thenApply(response -> got(call, query, response));
+            return read(stream, query.selector(), Descriptions.DEADLINE)
+                    .thenApply(response -> got(call, query, response));
         });
     }
 
@@ -68,11 +75,11 @@ final class MessageApi {
 
     /**
      * {@code DIRECT.GET.stream}, and with the subject behind it for its last message. Linearizable here: whoever reads
-     * after an ack finds the message.
+     * after an ack finds the message, unless the stream is away and a mirror answers.
      */
     Handling direct(ApiRequest request, String streamName, List<String> subject, boolean isLevelTooHigh) {
-        StreamAssignment stream = index.find(request.account(), streamName);
-        if (stream == null || !stream.config().permissions().allowDirect()) {
+        List<StreamAssignment> streams = answering(request.account(), streamName);
+        if (streams.isEmpty()) {
             return Handling.NOT_HANDLED;
         }
         if (request.reply().isEmpty()) {
@@ -87,36 +94,68 @@ final class MessageApi {
                 ? MessageSelectorJson.readDirect(request.payload())
                 : MessageSelectorJson.readDirectLast(String.join(".", subject), request.payload());
         if (wanted instanceof DirectRequest.Query found) {
-            read(stream, bounded(found.query().selector()))
-                    .whenComplete((response, failure) -> answer(answer, found.query(), response, failure));
+            askInTurn(streams, request, found.query());
         } else {
             answer.status(status(((DirectRequest.Problem) wanted).problem()));
         }
         return Handling.HANDLED;
     }
 
-    /** What a direct get may bring at once; nats-server's limit on what a client has pending. */
-    private static MessageSelector bounded(MessageSelector selector) {
-        return selector.maxBytes() > 0
-                ? selector
-                : new MessageSelector(
-                        selector.kind(),
-                        selector.sequence(),
-                        selector.timeNanos(),
-                        selector.subjects(),
-                        selector.batch(),
-                        MAX_BATCH_BYTES,
-                        selector.upToSequence(),
-                        selector.upToTimeNanos());
+    /** The streams that answer direct gets under a name: the stream itself, then its mirrors. */
+    private List<StreamAssignment> answering(String account, String name) {
+        List<StreamAssignment> streams = new ArrayList<>(1);
+        StreamAssignment origin = index.find(account, name);
+        if (origin != null && origin.config().permissions().allowDirect()) {
+            streams.add(origin);
+        }
+        for (String mirrorName : services.meta().image().streams().mirrorsOf(account, name)) {
+            StreamAssignment mirror = index.find(account, mirrorName);
+            if (mirror != null && mirror.config().permissions().mirrorDirect()) {
+                streams.add(mirror);
+            }
+        }
+        return streams;
     }
 
-    private CompletableFuture<StreamResponse> read(StreamAssignment stream, MessageSelector selector) {
+    private void askInTurn(List<StreamAssignment> streams, ApiRequest request, MessageQuery query) {
+        StreamAssignment stream = streams.get(0);
+        boolean isLast = streams.size() == 1;
+        read(stream, bounded(query.selector()), isLast ? Descriptions.DEADLINE : BEFORE_MIRROR)
+                .whenComplete((response, failure) -> {
+                    if (failure == null || isLast) {
+                        answer(
+                                new DirectMessages(
+                                        services, request, stream.config().name()),
+                                query,
+                                response,
+                                failure);
+                    } else {
+                        askInTurn(streams.subList(1, streams.size()), request, query);
+                    }
+                });
+    }
+
+    /** What a direct get may bring at once; nats-server's limit on what a client has pending. */
+    private static MessageSelector bounded(MessageSelector selector) {
+        return new MessageSelector(
+                selector.kind(),
+                selector.sequence(),
+                selector.timeNanos(),
+                selector.subjects(),
+                Math.min(selector.batch(), MAX_BATCH_MESSAGES),
+                selector.maxBytes() > 0 ? Math.min(selector.maxBytes(), MAX_BATCH_BYTES) : MAX_BATCH_BYTES,
+                selector.upToSequence(),
+                selector.upToTimeNanos());
+    }
+
+    private CompletableFuture<StreamResponse> read(
+            StreamAssignment stream, MessageSelector selector, Duration deadline) {
         List<String> valid =
                 selector.subjects().stream().filter(Subject::isValid).toList();
         if (valid.isEmpty() && !selector.subjects().isEmpty()) {
             return CompletableFuture.completedFuture(NOTHING);
         }
-        return services.streams().ask(new ReadMessages(stream.number(), selector.on(valid)), Descriptions.DEADLINE);
+        return services.streams().ask(new ReadMessages(stream.number(), selector.on(valid)), deadline);
     }
 
     private static ApiAnswer got(ApiCall call, MessageQuery query, StreamResponse response) {
