@@ -41,6 +41,27 @@ public final class Advisories implements io.tidemark.stream.leader.AdvisorySink 
                         response.utf8()));
     }
 
+    void serverRemoved(String systemAccount, String node) {
+        publish(
+                systemAccount,
+                ADVISORY + "SERVER.REMOVED",
+                event -> AdvisoryJson.serverRemoved(event, node, server.clusterName()));
+    }
+
+    void outOfStorage(String systemAccount) {
+        publish(
+                systemAccount,
+                ADVISORY + "SERVER.OUT_OF_STORAGE",
+                event -> AdvisoryJson.outOfStorage(event, server.name(), server.id(), server.clusterName()));
+    }
+
+    void apiLimitReached(String systemAccount, long dropped) {
+        publish(
+                systemAccount,
+                ADVISORY + "API.LIMIT_REACHED",
+                event -> AdvisoryJson.apiLimitReached(event, server.name(), dropped));
+    }
+
     void streamCreated(String account, String stream) {
         streamAction(account, "CREATED", stream, Action.CREATE);
     }

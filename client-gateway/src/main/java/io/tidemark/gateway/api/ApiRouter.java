@@ -31,6 +31,7 @@ public final class ApiRouter {
     private static final AccountLimits NO_LIMITS = AccountLimits.unlimited("");
 
     private final ApiServices services;
+    private final RequestLimit limit;
     private final StreamIndex index;
     private final ApiCounters counters = new ApiCounters();
     private final Advisories advisories;
@@ -46,7 +47,13 @@ public final class ApiRouter {
     /** Operations of the system account, by verb. */
     private final Map<String, ApiOperation> systemOperations = new HashMap<>();
 
+    /** Without a bound on unanswered requests. */
     public ApiRouter(ApiServices services) {
+        this(services, new RequestLimit(0));
+    }
+
+    public ApiRouter(ApiServices services, RequestLimit limit) {
+        this.limit = limit;
         this.services = services;
         this.index = new StreamIndex(services.meta());
         this.advisories = new Advisories(services.replies(), services.server(), services.nowNanos());
@@ -56,7 +63,7 @@ public final class ApiRouter {
         this.consumers = new ConsumerApi(services, index, descriptions, advisories);
         this.messages = new MessageApi(services, index);
         this.backups = new BackupApi(services, index, descriptions, advisories);
-        this.clusters = new ClusterApi(services, index, descriptions, streams);
+        this.clusters = new ClusterApi(services, index, descriptions, streams, advisories);
         register();
         registerSystem();
     }
@@ -270,9 +277,7 @@ public final class ApiRouter {
         } else if (isLevelTooHigh) {
             answer = call.refused(JetStreamApiError.REQUIRED_API_LEVEL);
         } else {
-            answer = services.meta().isCurrent()
-                    ? confirmed(call)
-                    : current(operation.operation()).answer(call);
+            answer = limit.guard(call, services.meta().isCurrent() ? this::confirmed : current(operation.operation()));
         }
         finish(call, answer);
     }

@@ -22,12 +22,19 @@ final class ClusterApi {
     private final StreamIndex index;
     private final Descriptions descriptions;
     private final StreamApi streams;
+    private final Advisories advisories;
 
-    ClusterApi(ApiServices services, StreamIndex index, Descriptions descriptions, StreamApi streams) {
+    ClusterApi(
+            ApiServices services,
+            StreamIndex index,
+            Descriptions descriptions,
+            StreamApi streams,
+            Advisories advisories) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
         this.streams = streams;
+        this.advisories = advisories;
     }
 
     /** A stream and its consumers have one leader: a consumer's steps down with it. */
@@ -127,7 +134,14 @@ final class ClusterApi {
 
     /** For the system account: the node is gone for good, and others take over what it carried. */
     CompletableFuture<ApiAnswer> removeServer(ApiCall call) {
-        return ofServer(call, services.meta()::removeNode);
+        return ofServer(
+                call,
+                node -> services.meta().removeNode(node).thenApply(reply -> {
+                    if (!(reply instanceof MetaReply.Refused)) {
+                        advisories.serverRemoved(call.account(), node.node());
+                    }
+                    return reply;
+                }));
     }
 
     /**

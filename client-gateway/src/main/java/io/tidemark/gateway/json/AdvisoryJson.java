@@ -255,6 +255,31 @@ public final class AdvisoryJson {
         });
     }
 
+    /** A node's disk has no room for messages. */
+    public static Bytes outOfStorage(Event event, String server, String id, String cluster) {
+        return writeServer("server_out_of_space", event, server, id, cluster);
+    }
+
+    /** A node was taken out of its cluster; its id is the one that it had as a peer. */
+    public static Bytes serverRemoved(Event event, String server, String cluster) {
+        return writeServer("server_removed", event, server, ShortHash.of(server), cluster);
+    }
+
+    private static Bytes writeServer(String type, Event event, String server, String id, String cluster) {
+        return write(
+                ADVISORY + type,
+                event,
+                json -> json.text("server", server).text("server_id", id).text("cluster", cluster));
+    }
+
+    /** A node has turned requests away, because too many were unanswered. */
+    public static Bytes apiLimitReached(Event event, String server, long dropped) {
+        return write(
+                ADVISORY + "api_limit_reached",
+                event,
+                json -> json.text("server", server).number("dropped", dropped));
+    }
+
     private static Json writeDelivery(Json json, DeliveryView delivery) {
         return json.text("stream", delivery.stream())
                 .text("consumer", delivery.consumer())

@@ -1,0 +1,72 @@
+package io.tidemark.gateway.publish;
+
+import io.tidemark.stream.StreamClient;
+import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamRequest;
+import io.tidemark.stream.command.StreamResponse;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.MessageBlock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Refuses what is published to a stream (429) while too much is on its way there from this node. The frame goes on empty,
+ * because its number must not be skipped. Any thread.
+ */
+public final class IngestLimits implements StreamClient {
+    private final StreamClient streams;
+    private final Load max;
+    private final Map<Integer, Load> underWay = new HashMap<>();
+
+    private record Load(long messages, long bytes) {
+        private static final Load NONE = new Load(0, 0);
+
+        private Load plus(MessageBlock block, long times) {
+            return new Load(
+                    messages + times * block.count(),
+                    bytes + times * block.bytes().size());
+        }
+    }
+
+    private IngestLimits(StreamClient streams, Load max) {
+        this.streams = streams;
+        this.max = max;
+    }
+
+    /** The client with these limits for each stream; one that isn't positive is none. */
+    public static StreamClient around(StreamClient streams, long maxMessages, long maxBytes) {
+        Load max = new Load(maxMessages > 0 ? maxMessages : Long.MAX_VALUE, maxBytes > 0 ? maxBytes : Long.MAX_VALUE);
+        return maxMessages > 0 || maxBytes > 0 ? new IngestLimits(streams, max) : streams;
+    }
+
+    @Override
+    public CompletableFuture<StreamResponse> ask(StreamRequest request, Duration deadline) {
+        if (request instanceof StreamRequest.Submit submit
+                && submit.frame().operation() instanceof FrameOperation.Append append) {
+            if (claim(submit.stream(), append.block())) {
+                return streams.ask(request, deadline)
+                        .whenComplete((response, failure) -> release(submit.stream(), append.block()));
+            }
+            FrameOperation refusal = new FrameOperation.Nothing(JetStreamApiError.TOO_MANY_REQUESTS.rejected());
+            return streams.ask(
+                    new StreamRequest.Submit(submit.stream(), submit.frame().with(refusal)), deadline);
+        }
+        return streams.ask(request, deadline);
+    }
+
+    private synchronized boolean claim(int stream, MessageBlock block) {
+        Load load = underWay.getOrDefault(stream, Load.NONE);
+        boolean hasRoom = load.messages < max.messages && load.bytes < max.bytes;
+        if (hasRoom) {
+            underWay.put(stream, load.plus(block, 1));
+        }
+        return hasRoom;
+    }
+
+    private synchronized void release(int stream, MessageBlock block) {
+        underWay.computeIfPresent(stream, (number, load) -> load.plus(block, -1));
+        underWay.remove(stream, Load.NONE);
+    }
+}
