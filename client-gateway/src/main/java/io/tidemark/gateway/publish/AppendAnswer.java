@@ -14,6 +14,8 @@ import java.util.List;
 
 /** The publishers of one frame's messages, and what each is told. */
 final class AppendAnswer implements FrameAnswer {
+    final FrameChains chains = new FrameChains();
+
     private final StreamTarget stream;
     private final RouteCache account;
     private final PubAcks acks;
@@ -34,6 +36,10 @@ final class AppendAnswer implements FrameAnswer {
     /** {@code routedBefore} counts how often the message was. */
     void expect(String reply, int routedBefore) {
         attempt = Math.max(attempt, routedBefore);
+        FrameChains.Chain chain = FastBatches.isOne(reply) ? acks.fastBatches().chain(stream, reply) : null;
+        if (chain != null) {
+            chains.add(replies.size(), chain);
+        }
         replies.add(stream.noAck() ? "" : reply);
     }
 
@@ -56,14 +62,18 @@ final class AppendAnswer implements FrameAnswer {
         Iterator<Exceptional> exceptions = appended.exceptions().iterator();
         Exceptional exception = exceptions.hasNext() ? exceptions.next() : null;
         long sequence = appended.firstSequence();
-        boolean routeAgain = false;
+        List<Exceptional> strays = new ArrayList<>();
         for (int i = 0; i < replies.size(); i++) {
             if (exception == null || exception.index() != i) {
                 stored(replies.get(i), sequence++);
                 continue;
             }
-            routeAgain |= exception instanceof Exceptional.NotMine;
-            if (exception instanceof Exceptional.Counted counted) {
+            boolean breaksChain = exception.isRefusal() && chains.breakAt(i);
+            if (exception instanceof Exceptional.NotMine && breaksChain) {
+                acks.rejected(account, replies.get(i), stream, JetStreamApiError.STREAM_NOT_FOUND.rejected());
+            } else if (exception instanceof Exceptional.NotMine) {
+                strays.add(exception);
+            } else if (exception instanceof Exceptional.Counted counted) {
                 counted(replies.get(i), sequence++, counted.value());
             } else if (exception instanceof Exceptional.Committed committed) {
                 committed(replies.get(i), committed);
@@ -73,9 +83,7 @@ final class AppendAnswer implements FrameAnswer {
             }
             exception = exceptions.hasNext() ? exceptions.next() : null;
         }
-        if (routeAgain) {
-            routeAgain(appended.exceptions());
-        }
+        strays.forEach(stray -> routeAgain(stray.index()));
     }
 
     private void stored(String reply, long sequence) {
@@ -85,7 +93,9 @@ final class AppendAnswer implements FrameAnswer {
     }
 
     private void counted(String reply, long sequence, String value) {
-        if (!reply.isEmpty()) {
+        if (FastBatches.isOne(reply)) {
+            stored(reply, sequence);
+        } else if (!reply.isEmpty()) {
             acks.counted(account, reply, stream.name(), sequence, value);
         }
     }
@@ -112,33 +122,32 @@ final class AppendAnswer implements FrameAnswer {
         }
     }
 
-    private void routeAgain(List<Exceptional> exceptions) {
-        Iterator<Exceptional> wanted = exceptions.iterator();
-        MessageBlock.Walk walk = block.get(0).walk();
-        while (wanted.hasNext()) {
-            Exceptional exception = wanted.next();
-            if (exception instanceof Exceptional.NotMine) {
-                while (walk.index() < exception.index()) {
-                    walk.next();
-                }
-                String reply = replies.get(exception.index());
-                batcher.routeAgain(
-                        account, new Appended(walk.subject(), reply, walk.headers(), walk.payload(), attempt + 1));
-            }
-        }
+    private void routeAgain(int index) {
+        MessageBlock.Walk walk = block.get(0).walkTo(index);
+        batcher.routeAgain(
+                account, new Appended(walk.subject(), replies.get(index), walk.headers(), walk.payload(), attempt + 1));
     }
 
     void refuseAll(Rejected reason) {
-        for (String reply : replies) {
+        for (int i = 0; i < replies.size(); i++) {
+            chains.breakAt(i);
+            String reply = replies.get(i);
             if (!reply.isEmpty()) {
                 acks.rejected(account, reply, stream, reason);
             }
         }
     }
 
-    /** An unknown outcome gets no answer. */
+    /** An unknown outcome gets no answer, and ends the batches that it is part of. */
     @Override
-    public void unknown() {}
+    public void unknown() {
+        for (int i = 0; i < replies.size(); i++) {
+            chains.breakAt(i);
+            if (FastBatches.isOne(replies.get(i))) {
+                acks.fastBatches().abandon(stream, replies.get(i));
+            }
+        }
+    }
 
     @Override
     public void streamGone() {

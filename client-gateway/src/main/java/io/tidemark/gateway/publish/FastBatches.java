@@ -46,6 +46,10 @@ final class FastBatches {
 
     /** One publisher's. */
     private static final class Batch {
+        private final FrameChains.Chain chain = new FrameChains.Chain();
+        /** The number of the message whose refusal has ended the batch. */
+        private long failedAt = Long.MAX_VALUE;
+
         private final long maxInterval;
         private long interval;
         private long expected = 1;
@@ -61,6 +65,13 @@ final class FastBatches {
         private Batch(long maxInterval, long interval) {
             this.maxInterval = maxInterval;
             this.interval = interval;
+        }
+
+        /** The batch ends before this message, whatever was sent behind it. */
+        private void fail(String reply, long sequence) {
+            failedAt = sequence;
+            endReply = reply;
+            count = sequence - 1;
         }
 
         private void end(String reply, long messages) {
@@ -147,6 +158,21 @@ final class FastBatches {
         return true;
     }
 
+    /** The chain of a message that was taken; null where its batch goes on after a refusal. */
+    FrameChains.@Nullable Chain chain(StreamTarget stream, String reply) {
+        Step step = parse(reply);
+        Batch batch = step == null || !step.failsOnGap ? null : open.get(new Key(stream.number(), step.id));
+        return batch == null ? null : batch.chain;
+    }
+
+    /** Nobody knows whether the message was stored: its batch is unknown from here on. */
+    void abandon(StreamTarget stream, String reply) {
+        Step step = parse(reply);
+        if (step != null) {
+            open.remove(new Key(stream.number(), step.id));
+        }
+    }
+
     /** The stream has answered a message: {@code sequence} is where it is, or {@code refusal} why it isn't there. */
     void answered(RouteCache account, String reply, StreamTarget stream, long sequence, @Nullable Rejected refusal) {
         Step step = parse(reply);
@@ -165,11 +191,15 @@ final class FastBatches {
             acks.flow(account, reply, 0, batch.interval);
         }
         if (refusal == null) {
-            batch.lastStored = sequence;
-        } else {
+            batch.lastStored = Math.max(batch.lastStored, sequence);
+        } else if (step.failsOnGap && step.sequence == 1) {
+            acks.refused(account, reply, stream.name(), refusal);
+            open.remove(key);
+            return;
+        } else if (step.sequence < batch.failedAt) {
             acks.failed(account, reply, step.sequence, refusal);
-            if (step.failsOnGap) {
-                batch.end(reply, step.sequence);
+            if (step.failsOnGap || step.operation == Operation.COMMIT) {
+                batch.fail(reply, step.sequence);
             }
         }
         long behind = step.sequence - batch.acknowledged;

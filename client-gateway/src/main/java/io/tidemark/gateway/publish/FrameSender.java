@@ -110,11 +110,19 @@ final class FrameSender {
 
     private void pump() {
         while (!retrying && sent.size() < (opened ? WINDOW : 1) && !waiting.isEmpty()) {
+            if (waiting.getFirst().hasChains() && awaitsChains()) {
+                return;
+            }
             OutgoingFrame frame = waiting.removeFirst();
-            frame.number = nextNumber++;
+            frame.leavesAs(nextNumber++);
             sent.addLast(frame);
             ask(frame);
         }
+    }
+
+    /** Whether a frame with {@link FrameChains} is sent and not answered. */
+    boolean awaitsChains() {
+        return sent.stream().anyMatch(OutgoingFrame::hasChains);
     }
 
     private boolean hasNone() {

@@ -19,4 +19,17 @@ final class OutgoingFrame {
         this.bytes = bytes;
         this.sealedAtNanos = sealedAtNanos;
     }
+
+    /** See {@link FrameChains}. */
+    boolean hasChains() {
+        return answer instanceof AppendAnswer messages && !messages.chains.isEmpty();
+    }
+
+    /** The frame is about to be sent for the first time. */
+    void leavesAs(long newNumber) {
+        number = newNumber;
+        if (hasChains()) {
+            operation = ((AppendAnswer) answer).chains.mark((FrameOperation.Append) operation);
+        }
+    }
 }

@@ -107,7 +107,7 @@ final class StreamAppender {
 
     /** What was added since leaves now, unless enough is on its way. */
     void flush() {
-        if (open != null && sender.inFlight() < EAGER_FRAMES) {
+        if (answer != null && sender.inFlight() < EAGER_FRAMES && (answer.chains.isEmpty() || !sender.awaitsChains())) {
             seal();
         }
     }

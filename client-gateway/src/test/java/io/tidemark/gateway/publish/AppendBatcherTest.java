@@ -13,6 +13,8 @@ import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamResponse;
+import io.tidemark.stream.model.JetStreamApiError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +101,30 @@ class AppendBatcherTest {
         assertThat(acks)
                 .last()
                 .isEqualTo("ack.u.9.fail.4.1.$FI {\"stream\":\"S\",\"seq\":2,\"batch\":\"u\",\"count\":2}");
+    }
+
+    @Test
+    void whatFollowsARefusalInABatchThatFailsIsMarkedAndNotCounted() {
+        StreamTarget batched = new StreamTarget(1, "S", false, true);
+        sendBatch("u.9.fail.1.0");
+        for (String step : List.of("2.1", "3.2")) {
+            batcher.append(
+                    batched, account, new Message("s", "ack.u.9.fail." + step + ".$FI", Bytes.EMPTY, Bytes.EMPTY));
+            batcher.flush();
+        }
+        assertThat(stream.asked).hasSize(1);
+        StreamResponse full = new StreamResponse.Refused(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected());
+
+        stream.asked.remove(0).answer().complete(full);
+        loop.run();
+        assertThat(((FrameOperation.Append) stream.asked.get(0).frame().operation()).chains())
+                .containsExactly(FrameOperation.Append.BROKEN);
+        stream.asked.remove(0).answer().complete(full);
+        loop.run();
+
+        assertThat(acks)
+                .hasSize(3)
+                .endsWith("ack.u.9.fail.2.1.$FI {\"stream\":\"S\",\"seq\":1,\"batch\":\"u\",\"count\":1}");
     }
 
     private void sendBatch(String... steps) {
