@@ -53,6 +53,8 @@ final class DeliveredOrigin implements Origin {
 
     private @Nullable Listening listening;
     private boolean isClosed;
+    /** The number of the stream that the reader knows to be the origin; 0 before it knows one. */
+    private volatile int announced;
 
     /**
      * @param finder of the stream; throws {@link IllegalStateException} with the reason where there is none
@@ -77,13 +79,25 @@ final class DeliveredOrigin implements Origin {
     @Override
     public CompletableFuture<Page> read(MessageSelector selector) {
         if (selector.kind() != MessageSelector.Kind.AWAITED) {
-            return whole.read(selector);
+            return whole.read(selector).whenComplete((page, failure) -> {
+                if (failure != null) {
+                    announced = 0;
+                }
+            });
         }
-        Listening present;
-        synchronized (this) {
-            present = listening;
+        StreamAssignment stream;
+        try {
+            stream = finder.get();
+        } catch (IllegalStateException missing) {
+            return CompletableFuture.failedFuture(missing);
         }
-        return (present == null ? listen() : CompletableFuture.completedFuture(present))
+        if (stream.number() != announced) {
+            // The reader's position may be that in a former stream of this name: nothing must be acked by it.
+            announced = stream.number();
+            return CompletableFuture.completedFuture(NamedStreams.page(stream, new Messages(List.of(), 0, 0, 0)));
+        }
+        Listening present = listeningTo(stream);
+        return (present == null ? listen(stream) : CompletableFuture.completedFuture(present))
                 .thenCompose(heard -> heard.next(selector)
                         .orTimeout(MAX_SILENCE_SECONDS, TimeUnit.SECONDS)
                         .whenComplete((page, failure) -> {
@@ -93,11 +107,17 @@ final class DeliveredOrigin implements Origin {
                         }));
     }
 
-    private CompletableFuture<Listening> listen() {
-        StreamAssignment stream;
+    /** Null where nothing is listened to, or the consumer that was is gone. */
+    private synchronized @Nullable Listening listeningTo(StreamAssignment stream) {
+        if (listening != null && stream.consumers().withId(listening.consumerId) == null) {
+            end(listening);
+        }
+        return listening;
+    }
+
+    private CompletableFuture<Listening> listen(StreamAssignment stream) {
         WantedConsumer found;
         try {
-            stream = finder.get();
             found = find(stream);
         } catch (IllegalStateException missing) {
             return CompletableFuture.failedFuture(missing);
@@ -132,7 +152,7 @@ final class DeliveredOrigin implements Origin {
         if (isClosed) {
             throw new IllegalStateException("closed");
         }
-        Listening begun = new Listening(stream);
+        Listening begun = new Listening(stream, found.id());
         begun.subscription = new InternalSubscriber(router, begun::take)
                 .subscribe(stream.account(), found.config().push().deliverSubject());
         listening = begun;
@@ -177,6 +197,7 @@ final class DeliveredOrigin implements Origin {
     /** From one beginning of the consumer to the next. Guards itself. */
     private final class Listening {
         private final StreamAssignment stream;
+        private final String consumerId;
         private final Deque<Arrived> arrived = new ArrayDeque<>();
         private Runnable subscription = () -> {};
         private long lastConsumer;
@@ -193,7 +214,8 @@ final class DeliveredOrigin implements Origin {
         private @Nullable MessageSelector wanted;
         private CompletableFuture<Page> reader = new CompletableFuture<>();
 
-        private Listening(StreamAssignment stream) {
+        private Listening(StreamAssignment stream, String consumerId) {
+            this.consumerId = consumerId;
             this.stream = stream;
         }
 

@@ -32,6 +32,12 @@ final class DeliveredOriginTest {
             assertThat(shown(client, "COPY", "\"seq\":5"))
                     .contains("\"messages\":2")
                     .contains("\"last_seq\":5");
+
+            client.request("$JS.API.STREAM.DELETE.Q", "");
+            queue(client, "flow_control");
+            assertThat(shown(client, "COPY", "\"messages\":3"))
+                    .as("a new queue of that name is copied from its beginning")
+                    .contains("\"last_seq\":6");
         }
     }
 
