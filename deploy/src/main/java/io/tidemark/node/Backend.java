@@ -4,6 +4,7 @@ import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.api.ApiRouter;
 import io.tidemark.gateway.door.Tls;
 import io.tidemark.gateway.door.TlsException;
+import io.tidemark.gateway.publish.IngestLimits;
 import io.tidemark.gateway.route.RouteConfig;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.wire.ServerInfo;
@@ -107,7 +108,10 @@ final class Backend implements AutoCloseable {
             StoreStack stack =
                     StoreStack.open(new StoreStack.Surroundings(config, facts, gateway, identity, found, links));
             store = stack;
-            gateway.streamsThrough(stack.client());
+            gateway.streamsThrough(IngestLimits.around(
+                    stack.client(),
+                    config.jetStream().maxBufferedMessages(),
+                    config.jetStream().maxBufferedBytes()));
             stack.start();
         } else if (links != null) {
             gateway.serveThrough(links.storeRelay());

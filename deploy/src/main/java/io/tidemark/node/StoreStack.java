@@ -7,7 +7,9 @@ import io.tidemark.gateway.api.ApiReplies;
 import io.tidemark.gateway.api.ApiRouter;
 import io.tidemark.gateway.api.ApiServices;
 import io.tidemark.gateway.api.LeaderAdvisories;
+import io.tidemark.gateway.api.RequestLimit;
 import io.tidemark.gateway.api.ServerIdentity;
+import io.tidemark.gateway.api.ShortageNews;
 import io.tidemark.gateway.api.StatusLine;
 import io.tidemark.gateway.route.RouteService;
 import io.tidemark.gateway.route.Routes;
@@ -176,16 +178,23 @@ final class StoreStack implements AutoCloseable {
                 new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta.client()), timer);
         client = routed;
 
-        api = new ApiRouter(new ApiServices(
-                meta.client(),
-                client,
-                replies,
-                accounts,
-                server,
-                wallNanos,
-                directory.scratch(),
-                config.jetStream().strict()));
+        RequestLimit requests = new RequestLimit(config.jetStream().maxRequests());
+        api = new ApiRouter(
+                new ApiServices(
+                        meta.client(),
+                        client,
+                        replies,
+                        accounts,
+                        server,
+                        wallNanos,
+                        directory.scratch(),
+                        config.jetStream().strict()),
+                requests);
         gateway.serve(api);
+        ShortageNews shortages =
+                new ShortageNews(advisories, config.authorization().systemAccount(), host::isDiskFull, requests);
+        long every = ShortageNews.LOOK_EVERY.toNanos();
+        metaThread.scheduleWithFixedDelay(shortages::look, every, every, TimeUnit.NANOSECONDS);
         if (routes != null) {
             serve(routes, stores);
             tellOfLeaders(

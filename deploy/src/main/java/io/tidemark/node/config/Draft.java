@@ -128,6 +128,9 @@ final class Draft {
         String domain = "";
         List<String> tags = List.of();
         String uniqueTag = "";
+        int maxBufferedMessages;
+        long maxBufferedBytes;
+        int maxRequests;
     }
 
     /** The {@code cluster} block. */

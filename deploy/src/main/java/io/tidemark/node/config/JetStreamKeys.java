@@ -61,11 +61,23 @@ final class JetStreamKeys {
                                 "What a server's tag begins with (`az:`) that no two replicas of a stream have in"
                                         + " common.",
                                 (draft, value) -> draft.uniqueTag = value.word().toLowerCase(Locale.ROOT)),
+                        used(
+                                "max_buffered_msgs",
+                                "publishers are slowed down",
+                                "With so many messages on their way from this node to a stream, more are refused (429).",
+                                (draft, value) -> draft.maxBufferedMessages = value.count()),
+                        used(
+                                "max_buffered_size",
+                                "publishers are slowed down",
+                                "The same in bytes.",
+                                (draft, value) -> draft.maxBufferedBytes = value.size()),
+                        used(
+                                "request_queue_limit",
+                                "unlimited",
+                                "With so many API requests unanswered on this node, more are refused (10008).",
+                                (draft, value) -> draft.maxRequests = value.count()),
                         ignored("sync_interval/sync", ""),
                         ignored("max_outstanding_catchup", ""),
-                        ignored("max_buffered_size", ""),
-                        ignored("max_buffered_msgs", ""),
-                        ignored("request_queue_limit", ""),
                         ignored("info_queue_limit", ""),
                         ignored("meta_compact", ""),
                         ignored("meta_compact_size", ""),

@@ -299,6 +299,8 @@ public record NodeConfig(
      * @param temporaryStore true where the directory is the default one of nats-server
      * @param tags of this node, by which streams are placed; in small letters
      * @param uniqueTag what a tag begins with that no two replicas of a stream have in common; empty for none
+     * @param maxBufferedMessages on their way to one stream, like {@code maxBufferedBytes}; 0 where not configured
+     * @param maxRequests to the API that are unanswered; 0 where not configured
      */
     public record JetStream(
             boolean enabled,
@@ -312,7 +314,10 @@ public record NodeConfig(
             Duration duplicateWindow,
             String domain,
             List<String> tags,
-            String uniqueTag) {
+            String uniqueTag,
+            int maxBufferedMessages,
+            long maxBufferedBytes,
+            int maxRequests) {
         public JetStream {
             tags = List.copyOf(tags);
         }

@@ -179,7 +179,10 @@ final class NodeConfigReader {
                 draft.jetStream.duplicateWindow,
                 draft.jetStream.domain,
                 draft.jetStream.tags,
-                draft.jetStream.uniqueTag);
+                draft.jetStream.uniqueTag,
+                draft.jetStream.maxBufferedMessages,
+                draft.jetStream.maxBufferedBytes,
+                draft.jetStream.maxRequests);
     }
 
     private NodeConfig.@Nullable Cluster cluster() {
