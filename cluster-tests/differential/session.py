@@ -4,6 +4,7 @@ The steps, as the functions below write them:
   api(subject, body)            a request under $JS.API., the reply compared
   pub(subject, payload, hdrs)   a publish with a reply subject, the ack compared
   send(subject, payload, hdrs)  a publish without one
+  fast(subject, messages)       a batch with flow control, sent at once; the answers to what it took are compared
   pull(stream, consumer, body)  a pull; every message and status until the end is compared
   ack(index, payload)           answers the index-th message that the case received; the reply compared
   sub(name, subject) / deliveries(name, count)   a subscription and what arrives at it
@@ -33,6 +34,11 @@ def pub(subject, payload="", headers=None, seconds=5):
 
 def send(subject, payload="", headers=None):
     return ("send", subject, text(payload), headers)
+
+
+def fast(subject, *messages):
+    """Each message is the end of its reply subject, and its headers."""
+    return ("fast", subject, messages)
 
 
 def pull(stream, consumer, body="", count=20, seconds=1.0):
@@ -293,6 +299,26 @@ case(
         ("S2", {"max_msgs_per_subject": 2, "discard_new_per_subject": True}, {"sources": [{"name": "ORIGIN"}]}))),
     pause(3),
     *(info(name) for name in ("M1", "S1", "S2")),
+)
+case(
+    "copies: roll-ups, transforms, counters and direct gets",
+    stream("O", allow_rollup_hdrs=True, allow_direct=True),
+    *(stream(name, allow_msg_counter=True, max_msgs_per_subject=1) for name in "AB"),
+    [pub("a.n", "", [("Nats-Incr", "2")])] * 2,
+    fill(2, "o.a"),
+    stream("M", subjects=None, mirror={"name": "O"}, allow_rollup_hdrs=True),
+    stream("KEEPS", sources=[{"name": "O"}], subject_transform={"src": "o.*", "dest": "kept.{{wildcard(1)}}"}),
+    stream("SUM", allow_msg_counter=True, sources=[
+        {"name": name, "subject_transforms": [{"src": f"{name.lower()}.n", "dest": "sum.n"}]} for name in "AB"]),
+    pause(1.5),
+    pub("o.b", "all", [("Nats-Rollup", "all")]),
+    pub("b.n", "", [("Nats-Incr", "3")]),
+    pause(0.5),
+    *(info(name, {"subjects_filter": ">"}) for name in ("M", "KEEPS")),
+    pub("sum.n", "", [("Nats-Incr", "1")]),
+    api("STREAM.MSG.GET.SUM", {"seq": 3}),
+    api("STREAM.DELETE.O"),
+    api("DIRECT.GET.O.o.b"),
 )
 
 
@@ -1243,6 +1269,16 @@ case(
     info(),
     cinfo(),
 )
+WRONG = [("Nats-Expected-Last-Sequence", "99")]
+case(
+    "fast batches",
+    stream(allow_batched=True),
+    fast("d.a", ("a.9.fail.1.0", None), ("a.9.fail.2.1", WRONG), ("a.9.fail.3.1", None), ("a.9.fail.4.2", None)),
+    fast("d.a", ("b.9.ok.1.0", None), ("b.9.ok.2.1", WRONG), ("b.9.ok.3.1", None), ("b.9.ok.4.2", WRONG)),
+    fast("d.a", ("c.9.fail.1.0", WRONG), ("c.9.fail.2.2", None)),
+    info(),
+)
+case("templates", *(call(f"$JS.API.STREAM.TEMPLATE.{verb}", seconds=0.1) for verb in ("CREATE.T", "NAMES", "INFO.T", "DELETE.T")))
 case(
     "advisories",
     sub("e", "$JS.EVENT.ADVISORY.STREAM.>"),

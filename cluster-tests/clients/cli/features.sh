@@ -2,7 +2,7 @@
 # The commands of docs/streams.md and docs/operating.md with what comes of them, and the options of newer servers.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-streams=(F F_MIRROR F_HITS F_PLANS)
+streams=(F F_MIRROR F_HITS F_PLANS F_TWO)
 gone "${streams[@]}"
 add=(nats stream add --defaults --replicas "$REPLICAS")
 
@@ -45,7 +45,21 @@ check "stream of schedules" "${add[@]}" F_PLANS --subjects 'fplans.*' --allow-sc
 check "schedule" nats pub --schedule-every 1s --schedule-dest fplans.tick fplans.often tick
 eventually "it has fired" 'd["state"]["num_subjects"] == 2' nats stream info F_PLANS --json
 
+check "backup of the account" nats account backup "$work/account" -f
+# The restore refuses to begin where one of the backup's streams exists.
+find "$work/account" -mindepth 1 -maxdepth 1 ! -name F_HITS ! -name F_PLANS -exec rm -r {} +
+gone F_HITS F_PLANS
+check "restore of the account" nats account restore "$work/account"
+expect "the counter goes on" '43' nats counter incr fhits.a 1
+
 if ((REPLICAS > 1)); then
+    check "stream with a node to spare" nats stream add F_TWO --subjects ftwo --replicas 2 --defaults
+    check "its message" nats pub -J ftwo one
+    peer=$(bounded nats stream info F_TWO --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["cluster"]["replicas"][0]["name"])')
+    check "peer-remove" nats stream cluster peer-remove F_TWO "$peer" -f
+    eventually "another node has its place" \
+        "[r['current'] and r['name'] != '$peer' for r in d['cluster']['replicas']] == [True] and d['state']['messages'] == 1" \
+        nats stream info F_TWO --json
     for count in 1 "$REPLICAS"; do
         check "$count replicas" nats stream edit F --replicas "$count" -f
         eventually "they are there" "'desired' not in d['cluster'] and len(d['cluster'].get('replicas', [])) == $count - 1" \
