@@ -62,9 +62,7 @@ final class HeldSettlements {
         int givenUp = 0;
         while (!held.isEmpty() && taken.size() < MAX_PER_ENTRY && givenUp < maxGivenUp) {
             Settling next = held.removeFirst();
-            boolean givesUp = next.settlement().kind() == Settlement.Kind.SET_ASIDE
-                    || next.settlement().kind() == Settlement.Kind.TERMINATE;
-            givenUp += givesUp ? 1 : 0;
+            givenUp += givesUp(next.settlement()) ? 1 : 0;
             taken.add(next);
         }
         dueAtNanos = held.isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
@@ -90,5 +88,9 @@ final class HeldSettlements {
 
     static boolean isRepeatable(Settlement settlement) {
         return settlement.kind() == Settlement.Kind.ACK || settlement.kind() == Settlement.Kind.TERMINATE;
+    }
+
+    static boolean givesUp(Settlement settlement) {
+        return settlement.kind() == Settlement.Kind.SET_ASIDE || settlement.kind() == Settlement.Kind.TERMINATE;
     }
 }

@@ -26,6 +26,14 @@ record Progress(ConsumerService consumer, List<Settling> settlements, List<Plann
         return new ConsumerProgress(consumer.id(), settled, delivered, resets);
     }
 
+    int deadLetters() {
+        int givenUp = 0;
+        for (Settling settling : settlements) {
+            givenUp += HeldSettlements.givesUp(settling.settlement()) ? 1 : 0;
+        }
+        return givenUp == 0 || consumer.config().extension().deadLetters().isEmpty() ? 0 : givenUp;
+    }
+
     int size() {
         return settlements.size() + deliveries.size();
     }

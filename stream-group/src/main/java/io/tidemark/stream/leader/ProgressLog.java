@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class ProgressLog {
     private static final int MAX_IN_FLIGHT = 4;
     private static final int MAX_PER_COMMAND = 2048;
+    /** A dead letter is copied in apply, and may be large: it counts as so many acks. */
+    private static final int LETTER_WEIGHT = 128;
+
     private static final long RETRY_NANOS = 100_000_000L;
 
     private final int stream;
@@ -57,7 +60,7 @@ final class ProgressLog {
         for (ConsumerService service : services) {
             if (room > 0 && service.hasProgress(now)) {
                 Progress progress = service.takeProgress(room, now);
-                room -= progress.size();
+                room -= progress.size() + LETTER_WEIGHT * progress.deadLetters();
                 progresses.add(progress);
             }
         }

@@ -201,4 +201,24 @@ final class DeadLetterTest {
         source.pass(20 * SECOND);
         assertThat(sent).as("nothing is left to send").hasSize(before);
     }
+
+    @Test
+    void manyConsumersBuryAFewAtATime() {
+        LeaderHarness source = source(Retention.LIMITS);
+        source.publish("s.a");
+        for (int i = 0; i < 40; i++) {
+            source.consumer(TestConfigs.pull("w" + i)
+                    .asking("tidemark.dead-letters", "DEAD")
+                    .maxDeliver(1)
+                    .build());
+            source.pull("w" + i, "in" + i, 1);
+        }
+        source.settle();
+
+        source.nowNanos += 31 * SECOND;
+        source.run();
+        assertThat(source.group.pending()).isEqualTo(3);
+        source.pass(SECOND);
+        assertThat(received()).hasSize(40);
+    }
 }
