@@ -320,6 +320,22 @@ case(
     api("STREAM.DELETE.O"),
     api("DIRECT.GET.O.o.b"),
 )
+case(
+    "copies: of a work queue and an interest stream",
+    stream("Q", retention="workqueue"),
+    stream("I", retention="interest"),
+    consumer("w", "Q", ack_policy="explicit", filter_subject="q.work"),
+    stream("M", subjects=None, mirror={"name": "Q"}),
+    stream(sources=[{"name": "I"}]),
+    pause(1),
+    [pub(subject) for subject in ("q.work", "q.other", "i.a")],
+    pause(3),
+    *(info(name) for name in "QIMD"),
+    *(api(f"CONSUMER.NAMES.{name}") for name in "QI"),
+    *(api(f"STREAM.DELETE.{name}") for name in "MD"),
+    pause(0.5),
+    *(api(f"CONSUMER.NAMES.{name}") for name in "QI"),
+)
 
 
 def through(**consumer):

@@ -12,10 +12,8 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.Messages;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.StreamSource.SourceConsumer;
 import io.tidemark.stream.model.WantedConsumer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +27,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that is copied through a consumer of it, which somebody made for that. Whoever reads on has stored what came before:
+ * A stream that is copied through a consumer of it. Whoever reads on has stored what came before:
  * this answers the consumer's flow control requests, which acks it. Where a delivery is missing, or nothing is heard, the
  * consumer begins anew behind what it knows to be acked. Any thread.
  */
@@ -45,8 +43,7 @@ final class DeliveredOrigin implements Origin {
             "\\$JS\\.ACK(?:\\.[^.]+){2}\\.[0-9]{1,18}\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9]{1,19})\\.([0-9]{1,18})");
 
     private final Supplier<StreamAssignment> finder;
-    private final SourceConsumer consumer;
-    private final boolean isOwnAccount;
+    private final Consumers consumers;
     private final Origin whole;
     private final SubjectRouter router;
     private final NamedStreams.Leaders leaders;
@@ -56,21 +53,24 @@ final class DeliveredOrigin implements Origin {
     /** The number of the stream that the reader knows to be the origin; 0 before it knows one. */
     private volatile int announced;
 
+    /** Finds or makes the consumer; fails with the reason where there is none. */
+    interface Consumers {
+        /** {@code next} is the first sequence that the copy lacks. */
+        CompletableFuture<WantedConsumer> of(StreamAssignment origin, long next);
+    }
+
     /**
      * @param finder of the stream; throws {@link IllegalStateException} with the reason where there is none
-     * @param isOwnAccount the stream is of the same account as the one that copies
      * @param whole reads past the consumer
      */
     DeliveredOrigin(
             Supplier<StreamAssignment> finder,
-            SourceConsumer consumer,
-            boolean isOwnAccount,
+            Consumers consumers,
             Origin whole,
             SubjectRouter router,
             NamedStreams.Leaders leaders) {
         this.finder = finder;
-        this.consumer = consumer;
-        this.isOwnAccount = isOwnAccount;
+        this.consumers = consumers;
         this.whole = whole;
         this.router = router;
         this.leaders = leaders;
@@ -79,11 +79,13 @@ final class DeliveredOrigin implements Origin {
     @Override
     public CompletableFuture<Page> read(MessageSelector selector) {
         if (selector.kind() != MessageSelector.Kind.AWAITED) {
-            return whole.read(selector).whenComplete((page, failure) -> {
-                if (failure != null) {
-                    announced = 0;
-                }
-            });
+            return whole.read(selector)
+                    .thenApply(page -> selector.kind() == MessageSelector.Kind.SINCE ? before(page) : page)
+                    .whenComplete((page, failure) -> {
+                        if (failure != null) {
+                            announced = 0;
+                        }
+                    });
         }
         StreamAssignment stream;
         try {
@@ -97,7 +99,9 @@ final class DeliveredOrigin implements Origin {
             return CompletableFuture.completedFuture(NamedStreams.page(stream, new Messages(List.of(), 0, 0, 0)));
         }
         Listening present = listeningTo(stream);
-        return (present == null ? listen(stream) : CompletableFuture.completedFuture(present))
+        return (present == null
+                        ? consumers.of(stream, selector.sequence()).thenCompose(found -> listen(stream, found))
+                        : CompletableFuture.completedFuture(present))
                 .thenCompose(heard -> heard.next(selector)
                         .orTimeout(MAX_SILENCE_SECONDS, TimeUnit.SECONDS)
                         .whenComplete((page, failure) -> {
@@ -107,52 +111,47 @@ final class DeliveredOrigin implements Origin {
                         }));
     }
 
+    /** An empty page that ends where this one begins: the messages themselves are to come through the consumer. */
+    private static Page before(Page page) {
+        List<StoredMessage> found = page.messages().messages();
+        return found.isEmpty()
+                ? page
+                : new Page(
+                        new Messages(List.of(), 0, found.get(0).sequence() - 1, 0),
+                        page.origin(),
+                        page.createdAtNanos());
+    }
+
     /** Null where nothing is listened to, or the consumer that was is gone. */
     private synchronized @Nullable Listening listeningTo(StreamAssignment stream) {
-        if (listening != null && stream.consumers().withId(listening.consumerId) == null) {
+        if (listening != null && stream.consumers().withId(listening.consumer.id()) == null) {
             end(listening);
         }
         return listening;
     }
 
-    private CompletableFuture<Listening> listen(StreamAssignment stream) {
-        WantedConsumer found;
-        try {
-            found = find(stream);
-        } catch (IllegalStateException missing) {
-            return CompletableFuture.failedFuture(missing);
-        }
-        return leaders.ask(
-                        new StreamRequest.Propose(stream.number(), new StreamCommand.ResetConsumer(found.id(), 0, 0)))
+    private CompletableFuture<Listening> listen(StreamAssignment stream, WantedConsumer found) {
+        // The description comes once the stream's log has the consumer.
+        return leaders.ask(new StreamRequest.DescribeConsumers(
+                        stream.number(),
+                        found.revision(),
+                        List.of(found.config().name())))
+                .thenCompose(known -> leaders.ask(
+                        new StreamRequest.Propose(stream.number(), new StreamCommand.ResetConsumer(found.id(), 0, 0))))
                 .thenApply(response -> {
                     if (response instanceof StreamResponse.Replied replied
                             && replied.reply() instanceof StreamReply.Done) {
                         return begin(stream, found);
                     }
-                    throw new IllegalStateException("consumer " + consumer.name() + " can't begin: " + response);
+                    throw new IllegalStateException("consumer " + found.config().name() + " can't begin: " + response);
                 });
-    }
-
-    private WantedConsumer find(StreamAssignment stream) {
-        WantedConsumer found = stream.consumers().get(consumer.name());
-        if (found == null) {
-            throw new IllegalStateException("consumer not found");
-        }
-        if (found.config().ackPolicy() != AckPolicy.FLOW_CONTROL) {
-            throw new IllegalStateException("consumer " + consumer.name() + " needs the ack policy flow_control");
-        }
-        String subject = found.config().push().deliverSubject();
-        if (isOwnAccount && !subject.equals(consumer.deliverSubject())) {
-            throw new IllegalStateException("consumer " + consumer.name() + " delivers to " + subject);
-        }
-        return found;
     }
 
     private synchronized Listening begin(StreamAssignment stream, WantedConsumer found) {
         if (isClosed) {
             throw new IllegalStateException("closed");
         }
-        Listening begun = new Listening(stream, found.id());
+        Listening begun = new Listening(stream, found);
         begun.subscription = new InternalSubscriber(router, begun::take)
                 .subscribe(stream.account(), found.config().push().deliverSubject());
         listening = begun;
@@ -197,7 +196,7 @@ final class DeliveredOrigin implements Origin {
     /** From one beginning of the consumer to the next. Guards itself. */
     private final class Listening {
         private final StreamAssignment stream;
-        private final String consumerId;
+        private final WantedConsumer consumer;
         private final Deque<Arrived> arrived = new ArrayDeque<>();
         private Runnable subscription = () -> {};
         private long lastConsumer;
@@ -214,8 +213,8 @@ final class DeliveredOrigin implements Origin {
         private @Nullable MessageSelector wanted;
         private CompletableFuture<Page> reader = new CompletableFuture<>();
 
-        private Listening(StreamAssignment stream, String consumerId) {
-            this.consumerId = consumerId;
+        private Listening(StreamAssignment stream, WantedConsumer consumer) {
+            this.consumer = consumer;
             this.stream = stream;
         }
 
@@ -296,7 +295,7 @@ final class DeliveredOrigin implements Origin {
             boolean isPart = storedConsumer > answeredConsumer && heldBytes <= MAX_HELD_BYTES;
             if (!flowReply.isEmpty() && (arrived.isEmpty() || isPart)) {
                 leaders.ask(new StreamRequest.FlowControl(
-                        stream.number(), consumer.name(), flowReply, storedStream, storedConsumer));
+                        stream.number(), consumer.config().name(), flowReply, storedStream, storedConsumer));
                 flowReply = "";
                 answeredConsumer = storedConsumer;
             }

@@ -12,8 +12,11 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.Messages;
+import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.ShortHash;
+import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
+import io.tidemark.stream.model.WantedConsumer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -39,17 +42,42 @@ public final class NamedStreams implements OriginStreams, StreamPost {
     }
 
     @Override
-    public Origin open(String account, StreamSource source) {
+    public Origin open(String account, StreamConfig copy, StreamSource source) {
         StreamSource.SourceConsumer consumer = source.consumer();
-        Origin read = selector -> read(account, source, selector);
         return consumer == null
-                ? read
-                : new DeliveredOrigin(
-                        () -> find(account, source), consumer, source.external() == null, read, router, leaders);
+                ? selector -> read(account, source, selector)
+                : delivered(
+                        account,
+                        source,
+                        (origin, next) -> CompletableFuture.completedFuture(origin)
+                                .thenApply(stream -> named(stream, consumer, source)));
+    }
+
+    /** The origin, read through the consumer that {@code consumers} gives. */
+    Origin delivered(String account, StreamSource source, DeliveredOrigin.Consumers consumers) {
+        return new DeliveredOrigin(
+                () -> find(account, source), consumers, selector -> read(account, source, selector), router, leaders);
+    }
+
+    /** The consumer that somebody made for the source. Throws {@link IllegalStateException} where it doesn't suit. */
+    private static WantedConsumer named(
+            StreamAssignment stream, StreamSource.SourceConsumer consumer, StreamSource source) {
+        WantedConsumer found = stream.consumers().get(consumer.name());
+        if (found == null) {
+            throw new IllegalStateException("consumer not found");
+        }
+        if (found.config().ackPolicy() != AckPolicy.FLOW_CONTROL) {
+            throw new IllegalStateException("consumer " + consumer.name() + " needs the ack policy flow_control");
+        }
+        String subject = found.config().push().deliverSubject();
+        if (source.external() == null && !subject.equals(consumer.deliverSubject())) {
+            throw new IllegalStateException("consumer " + consumer.name() + " delivers to " + subject);
+        }
+        return found;
     }
 
     /** Throws {@link IllegalStateException} with the reason where there is none. */
-    private StreamAssignment find(String account, StreamSource source) {
+    StreamAssignment find(String account, StreamSource source) {
         return names.find(images.get(), account, source);
     }
 

@@ -158,6 +158,9 @@ final class StoreStack implements AutoCloseable {
                 System::nanoTime);
         NamedStreams others = new NamedStreams(
                 meta::image, gateway.router(), config.jetStream().domain(), this::askLeader);
+        SourcingConsumers origins = new SourcingConsumers(
+                others, meta, serverLimits(), config.jetStream().domain());
+        meta.watch(origins::update);
         groups = new StreamGroups(
                 new GroupRuntime(
                         streamThreads,
@@ -168,7 +171,7 @@ final class StoreStack implements AutoCloseable {
                         gateway.outbox(),
                         advisories,
                         new InactiveRemoval(meta, advisories::consumerDeleted),
-                        others,
+                        origins,
                         others),
                 new StoreLimits(around.facts().maxMemory(), around.facts().maxStorage()),
                 host::isDiskFull,

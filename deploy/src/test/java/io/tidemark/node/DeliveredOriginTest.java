@@ -57,6 +57,31 @@ final class DeliveredOriginTest {
         }
     }
 
+    @Test
+    void aCopyThatNamesNoConsumerGetsOneThatTakesNothingFromWorkers(@TempDir Path directory) throws IOException {
+        try (RunningNode node = new RunningNode(directory);
+                RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
+            client.request(
+                    "$JS.API.STREAM.CREATE.Q",
+                    "{\"name\":\"Q\",\"subjects\":[\"q.*\"],\"retention\":\"workqueue\",\"max_consumers\":1}");
+            client.request(
+                    "$JS.API.CONSUMER.DURABLE.CREATE.Q.W",
+                    "{\"stream_name\":\"Q\",\"config\":{\"durable_name\":\"W\",\"ack_policy\":\"explicit\",\"filter_subject\":\"q.work\"}}");
+            client.request("q.work", "1");
+            client.request("q.other", "2");
+
+            client.request(
+                    "$JS.API.STREAM.CREATE.M",
+                    "{\"name\":\"M\",\"mirror\":{\"name\":\"Q\",\"opt_start_time\":\"2020-01-01T00:00:00Z\"}}");
+            assertThat(shown(client, "Q", "\"messages\":1"))
+                    .contains("\"messages\":1", "\"first_seq\":1", "\"consumer_count\":2");
+            assertThat(shown(client, "M", "\"messages\":2")).contains("\"messages\":2");
+
+            client.request("$JS.API.STREAM.DELETE.M", "");
+            assertThat(shown(client, "Q", "\"consumer_count\":1")).contains("\"consumer_count\":1");
+        }
+    }
+
     private static void queue(RawClient client, String acks) throws IOException {
         client.request("$JS.API.STREAM.CREATE.Q", "{\"name\":\"Q\",\"subjects\":[\"q\"],\"retention\":\"workqueue\"}");
         assertThat(client.request("$JS.API.CONSUMER.DURABLE.CREATE.Q.C", CONSUMER.formatted(acks)))

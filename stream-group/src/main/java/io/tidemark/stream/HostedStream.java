@@ -13,6 +13,7 @@ import io.tidemark.stream.leader.LeaderLog;
 import io.tidemark.stream.leader.OriginReader;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.WantedStream;
+import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -186,8 +187,8 @@ final class HostedStream {
                         .whenComplete((reply, failure) -> runner.execute(() -> then.accept(reply, failure))));
     }
 
-    private OriginReader.Origin open(String account, StreamSource source) {
-        OriginStreams.Origin origin = runtime.origins().open(account, source);
+    private OriginReader.Origin open(String account, StreamConfig copy, StreamSource source) {
+        OriginStreams.Origin origin = runtime.origins().open(account, copy, source);
         return new OriginReader.Origin() {
             @Override
             public void read(

@@ -2,13 +2,14 @@ package io.tidemark.stream;
 
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse.Messages;
+import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds streams by their names, for those that copy them. Any thread. */
 public interface OriginStreams {
     /** @param account of the stream that copies */
-    Origin open(String account, StreamSource source);
+    Origin open(String account, StreamConfig copy, StreamSource source);
 
     /** A stream that another one copies. One read at a time. */
     @FunctionalInterface

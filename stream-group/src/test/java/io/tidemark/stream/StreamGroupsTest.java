@@ -77,7 +77,7 @@ final class StreamGroupsTest {
                     outbox,
                     LeaderFixtures.silentAdvisories(),
                     (stream, consumerId) -> {},
-                    (account, source) -> this::readOrigin,
+                    (account, copy, source) -> this::readOrigin,
                     (account, stream, command) -> new CompletableFuture<>()),
             new StoreLimits(0, FILE_LIMIT),
             diskFull::get,

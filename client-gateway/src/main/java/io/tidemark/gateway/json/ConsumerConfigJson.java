@@ -16,6 +16,7 @@ import io.tidemark.stream.model.ConsumerConfig.Push;
 import io.tidemark.stream.model.ConsumerConfig.ReplayPolicy;
 import io.tidemark.stream.model.ConsumerConfig.Start;
 import io.tidemark.stream.model.ConsumerConfigRequest;
+import io.tidemark.stream.model.SourcingConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +155,7 @@ public final class ConsumerConfigJson {
             .integer("num_replicas", ALWAYS, (draft, value) -> draft.replicas = value, ConsumerConfig::replicas)
             .flag("mem_storage", IF_ANY, (draft, value) -> draft.memoryStorage = value, ConsumerConfig::memoryStorage)
             .flag("direct", IF_ANY, (draft, value) -> draft.direct = value, ConsumerConfig::direct)
-            .input("sourcing", (draft, value, place) -> draft.unsupportedIf(GoValue.flag(value, place), "sourcing"))
+            .flag("sourcing", IF_ANY, (draft, value) -> draft.unsupportedIf(value, "sourcing"), SourcingConsumer::isOne)
             .input("metadata", (draft, value, place) -> draft.metadata = GoValue.textMap(value, place))
             .field(
                     "pause_until",

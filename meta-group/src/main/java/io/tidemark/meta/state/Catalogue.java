@@ -38,7 +38,7 @@ final class Catalogue {
     /** @param maxConsumers the account's for each stream, unlimited where it isn't positive; the stream may have less */
     static Optional<Rejected> refuseNewConsumer(StreamAssignment stream, ConsumerConfig config, int maxConsumers) {
         int max = smaller(stream.config().limits().maxConsumers(), maxConsumers);
-        if (!config.direct() && max > 0 && stream.consumers().size() >= max && countLasting(stream) >= max) {
+        if (!config.isForCopy() && max > 0 && stream.consumers().size() >= max && countLasting(stream) >= max) {
             return Optional.of(Rejected.of(JetStreamApiError.MAXIMUM_CONSUMERS));
         }
         return refuseSharing(stream, config);
@@ -46,7 +46,7 @@ final class Catalogue {
 
     private static long countLasting(StreamAssignment stream) {
         return stream.consumers().values().stream()
-                .filter(consumer -> !consumer.config().direct())
+                .filter(consumer -> !consumer.config().isForCopy())
                 .count();
     }
 

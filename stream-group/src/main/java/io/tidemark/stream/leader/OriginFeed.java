@@ -84,7 +84,7 @@ final class OriginFeed {
             LongSupplier nowNanos) {
         this.scope = scope;
         this.log = log;
-        origin = origins.open(scope.account(), source);
+        origin = origins.open(scope.account(), scope.config(), source);
         this.source = source;
         this.isMirror = isMirror;
         this.recorded = recorded;

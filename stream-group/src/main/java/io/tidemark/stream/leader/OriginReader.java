@@ -2,6 +2,7 @@ package io.tidemark.stream.leader;
 
 import io.tidemark.stream.OriginStreams;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
+import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -9,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Reaches other streams, wherever their leaders are. */
 public interface OriginReader {
     /** For where there are no other streams. */
-    OriginReader NONE =
-            (account, source) -> (selector, then) -> then.accept(null, new IllegalStateException("no other streams"));
+    OriginReader NONE = (account, copy, source) ->
+            (selector, then) -> then.accept(null, new IllegalStateException("no other streams"));
 
-    Origin open(String account, StreamSource source);
+    Origin open(String account, StreamConfig copy, StreamSource source);
 
     /** See {@link OriginStreams.Origin}. */
     @FunctionalInterface

@@ -106,6 +106,11 @@ public record ConsumerConfig(
         return ConsumerExtension.of(metadata);
     }
 
+    /** Whether it serves a stream that copies this one, and no client. */
+    public boolean isForCopy() {
+        return direct || SourcingConsumer.isOne(this);
+    }
+
     public boolean isDurable() {
         return namedBy == NamedBy.DURABLE;
     }

@@ -86,6 +86,7 @@ public final class ConsumerConfigRules {
                 .or(() -> changed(pushed.idleHeartbeatNanos(), pushes.idleHeartbeatNanos(), "heart beats"))
                 .or(() -> changed(pushed.flowControl(), pushes.flowControl(), "flow control"))
                 .or(() -> changed(before.direct(), after.direct(), "direct"))
+                .or(() -> changed(before.isForCopy(), after.isForCopy(), "sourcing"))
                 .or(() -> refuseUpdateIf(
                         !before.isPush() && after.isPush(), "can not update pull consumer to push based"))
                 .or(() -> refuseUpdateIf(
@@ -96,11 +97,11 @@ public final class ConsumerConfigRules {
     /** Whether a work queue with these consumers may get this one; one of the same name is the one that it replaces. */
     public static Optional<Rejected> checkWorkQueue(
             StreamConfig stream, ConsumerConfig config, Collection<ConsumerConfig> consumers) {
-        if (stream.retention() != Retention.WORK_QUEUE || config.direct()) {
+        if (stream.retention() != Retention.WORK_QUEUE || config.isForCopy()) {
             return Optional.empty();
         }
         List<ConsumerConfig> others = consumers.stream()
-                .filter(other -> !other.direct() && !other.name().equals(config.name()))
+                .filter(other -> !other.isForCopy() && !other.name().equals(config.name()))
                 .toList();
         boolean isUnfiltered = config.filterSubjects().isEmpty();
         boolean hasOwnAcks = config.ackPolicy() == AckPolicy.EXPLICIT || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
@@ -462,9 +463,11 @@ public final class ConsumerConfigRules {
                 JetStreamApiError.CONSUMER_INVALID_SAMPLING.with("<nil>"));
     }
 
-    /** Only other servers that copy a stream ask for that ({@code sourcing}), and do without it once they hear this. */
+    /** Other servers that copy a stream ask for {@code sourcing}, and do without it once they hear this. Backups may hold it. */
     private static Optional<Rejected> unsupported(ConsumerConfigRequest request) {
-        return refuseIf(!request.unsupported().isEmpty(), JetStreamApiError.REQUIRED_API_LEVEL);
+        return refuseIf(
+                !request.unsupported().isEmpty() && !SourcingConsumer.isOne(request.raw()),
+                JetStreamApiError.REQUIRED_API_LEVEL);
     }
 
     private static boolean collides(ConsumerConfig one, ConsumerConfig other) {

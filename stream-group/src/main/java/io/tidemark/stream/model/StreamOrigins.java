@@ -16,6 +16,11 @@ public record StreamOrigins(@Nullable StreamSource mirror, List<StreamSource> so
         sources = List.copyOf(sources);
     }
 
+    /** The mirror, or the sources. */
+    public List<StreamSource> all() {
+        return mirror == null ? sources : List.of(mirror);
+    }
+
     public boolean isEmpty() {
         return mirror == null && sources.isEmpty();
     }

@@ -19,6 +19,7 @@ import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
 import io.tidemark.stream.model.FilterTree;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.SourcingConsumer;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.SubjectFilter;
@@ -50,6 +51,8 @@ final class Consumers {
 
     final GivenUpMessages givenUp;
     private long revision;
+    /** How many of them are a {@link SourcingConsumer}, which none becomes or ceases to be. */
+    private int sourcing;
 
     /** @param rules of the entry that is being applied */
     Consumers(int stream, Supplier<Rules> rules) {
@@ -61,6 +64,7 @@ final class Consumers {
     /** Rebuilds the caches. */
     void open(Reads reads) {
         byId.clear();
+        sourcing = 0;
         awaiting = new SequenceHolders<>();
         interest.clear();
         lastNeeder = null;
@@ -69,6 +73,7 @@ final class Consumers {
         for (ConsumerSnapshot snapshot : reader.all()) {
             ConsumerState state = ConsumerState.of(stream, snapshot);
             byId.put(snapshot.id(), state);
+            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
             interest.add(state.filter(), state);
             state.showIn(awaiting);
         }
@@ -90,6 +95,7 @@ final class Consumers {
         if (state == null) {
             state = create(command, reader);
             byId.put(command.consumerId(), state);
+            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
             state.showIn(awaiting);
         } else {
             interest.remove(state.filter(), state);
@@ -153,6 +159,7 @@ final class Consumers {
         if (state != null) {
             interest.remove(state.filter(), state);
             state.hide();
+            sourcing -= SourcingConsumer.isOne(state.config()) ? 1 : 0;
             lastNeeder = null;
             Bytes prefix = state.prefix();
             StreamTables.deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
@@ -319,6 +326,10 @@ final class Consumers {
             }
         }
         return true;
+    }
+
+    boolean hasSourcing() {
+        return sourcing > 0;
     }
 
     int count() {

@@ -316,8 +316,11 @@ final class ReplicatedStream {
                     .dropUnneeded(Collections.min(settled), judge.settledEnd());
         } else if (content.config.retention() != Retention.LIMITS && !settled.isEmpty()) {
             Removal removal = new Removal(content, position, batch, effects);
+            // A work queue's message has one consumer, unless streams copy it.
+            boolean isShared = content.config.retention() == Retention.INTEREST
+                    || content.follows(Rules.FORMAT_6) && content.consumers.hasSourcing();
             for (long sequence : settled) {
-                if (content.config.retention() == Retention.WORK_QUEUE || isSettled(sequence, batch)) {
+                if (!isShared || isSettled(sequence, batch)) {
                     removal.mark(sequence);
                 }
             }

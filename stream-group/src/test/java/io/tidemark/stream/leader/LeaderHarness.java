@@ -366,8 +366,8 @@ final class LeaderHarness {
 
     /** Answers on the leader's thread, a moment later. */
     void reads(OriginReader reader) {
-        origins = (account, source) -> {
-            OriginReader.Origin origin = reader.open(account, source);
+        origins = (account, copy, source) -> {
+            OriginReader.Origin origin = reader.open(account, copy, source);
             return (selector, then) -> tasks.add(() -> origin.read(selector, then));
         };
         changeLeader();

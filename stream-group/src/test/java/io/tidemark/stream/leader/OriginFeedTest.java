@@ -52,7 +52,7 @@ class OriginFeedTest {
         }
 
         @Override
-        public OriginReader.Origin open(String account, StreamSource source) {
+        public OriginReader.Origin open(String account, StreamConfig copy, StreamSource source) {
             return this::read;
         }
 
@@ -149,7 +149,7 @@ class OriginFeedTest {
         OtherStream origin = new OtherStream().hold(1, "a", "");
         LeaderHarness stream = new LeaderHarness(PLAIN.withOrigins(new StreamOrigins(null, List.of(source(0, "a")))));
         int[] published = {1};
-        stream.reads((account, from) -> (selector, then) -> {
+        stream.reads((account, copy, from) -> (selector, then) -> {
             origin.read(selector, then);
             if (origin.messages.size() < published[0]) {
                 origin.hold(origin.messages.size() + 1, "a", "");

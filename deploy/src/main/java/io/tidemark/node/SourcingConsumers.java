@@ -1,0 +1,189 @@
+package io.tidemark.node;
+
+import io.tidemark.meta.MetaGroup;
+import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Streams;
+import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaReply;
+import io.tidemark.stream.OriginStreams;
+import io.tidemark.stream.OriginStreams.Origin;
+import io.tidemark.stream.command.StreamRequest.MessageSelector;
+import io.tidemark.stream.model.Checked;
+import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.ConsumerConfigRequest;
+import io.tidemark.stream.model.ConsumerConfigRules;
+import io.tidemark.stream.model.ServerLimits;
+import io.tidemark.stream.model.ShortHash;
+import io.tidemark.stream.model.SourcingConsumer;
+import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.StreamSource;
+import io.tidemark.stream.model.WantedConsumer;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has work queues and interest streams copied through a {@link SourcingConsumer} where the source names no consumer: makes it
+ * when the copying begins, and deletes it when the copy gives that origin up. Any thread, but {@link #update} on one.
+ */
+final class SourcingConsumers implements OriginStreams {
+    private static final Logger LOG = LoggerFactory.getLogger(SourcingConsumers.class);
+
+    private final NamedStreams streams;
+    private final MetaGroup meta;
+    private final ServerLimits limits;
+    private final String domain;
+    private Streams known = Streams.NONE;
+
+    /** @param domain of this server's store; empty for none */
+    SourcingConsumers(NamedStreams streams, MetaGroup meta, ServerLimits limits, String domain) {
+        this.streams = streams;
+        this.meta = meta;
+        this.limits = limits;
+        this.domain = domain;
+    }
+
+    /** A copy, by account and name, and the consumer that it needs on one origin. */
+    private record Need(String account, String copy, SourcingConsumer consumer) {}
+
+    @Override
+    public Origin open(String account, StreamConfig copy, StreamSource source) {
+        Origin plain = streams.open(account, copy, source);
+        if (source.consumer() != null) {
+            return plain;
+        }
+        Need need = need(account, copy, source);
+        Origin delivered = streams.delivered(account, source, (origin, next) -> put(need, origin, next));
+        return new Origin() {
+            @Override
+            public CompletableFuture<Page> read(MessageSelector selector) {
+                StreamAssignment origin;
+                try {
+                    origin = streams.find(account, source);
+                } catch (IllegalStateException missing) {
+                    return CompletableFuture.failedFuture(missing);
+                }
+                boolean isPlain = origin.config().retention() == StreamConfig.Retention.LIMITS
+                        && !origin.consumers().containsKey(need.consumer.name());
+                return (isPlain ? plain : delivered).read(selector);
+            }
+
+            @Override
+            public void close() {
+                delivered.close();
+            }
+        };
+    }
+
+    private Need need(String account, StreamConfig copy, StreamSource source) {
+        return new Need(account, copy.name(), SourcingConsumer.of(account, domain, copy, source));
+    }
+
+    /** A consumer that is there keeps its position, and gets the source's subjects. */
+    private CompletableFuture<WantedConsumer> put(Need need, StreamAssignment origin, long next) {
+        if (origin.config().isBeingRestored()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("stream is being restored"));
+        }
+        String name = need.consumer.name();
+        WantedConsumer present = origin.consumers().get(name);
+        if (present != null
+                && present.config()
+                        .filterSubjects()
+                        .equals(need.consumer.source().subjects())) {
+            return CompletableFuture.completedFuture(present);
+        }
+        ConsumerConfigRequest request = present == null
+                ? need.consumer.request(
+                        start(next), "$JS.S." + ShortHash.of(origin.id().value() + name))
+                : need.consumer.request(
+                        present.config().start(), present.config().push().deliverSubject());
+        Checked<ConsumerConfig> checked = ConsumerConfigRules.complete(request, origin.config(), limits, name);
+        if (checked instanceof Checked.Refused<ConsumerConfig> refused) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException(refused.reason().description()));
+        }
+        ConsumerConfig config = ((Checked.Accepted<ConsumerConfig>) checked).config();
+        return meta.client()
+                .putConsumer(
+                        origin.account(),
+                        origin.config().name(),
+                        config,
+                        MetaCommand.PutConsumer.Action.CREATE_OR_UPDATE,
+                        0)
+                .thenApply(reply -> made(need, origin.number(), reply));
+    }
+
+    private static ConsumerConfig.Start start(long next) {
+        return next > 1
+                ? new ConsumerConfig.Start(ConsumerConfig.DeliverPolicy.BY_START_SEQUENCE, next, 0)
+                : ConsumerConfigRequest.EMPTY.start();
+    }
+
+    private WantedConsumer made(Need need, int origin, MetaReply reply) {
+        if (reply instanceof MetaReply.Refused refused) {
+            throw new IllegalStateException(refused.reason().description());
+        }
+        // The copy may have gone while its consumer was made.
+        release(need, meta.image());
+        return meta.image().stream(origin)
+                .map(stream -> stream.consumers().get(need.consumer.name()))
+                .orElseThrow(() -> new IllegalStateException("consumer not found"));
+    }
+
+    /**
+     * Deletes the consumers of the origins that copies have given up. Every node asks for that, so that it outlives any of them.
+     * A consumer whose copy was never here stays: that may be restored next.
+     */
+    void update(MetaImage image) {
+        for (int number : image.streams().since(known)) {
+            StreamAssignment before = known.get(number);
+            StreamAssignment now = image.streams().get(number);
+            if (before != null
+                    && (now == null
+                            || !now.config().origins().equals(before.config().origins()))) {
+                before.config()
+                        .origins()
+                        .all()
+                        .forEach(source -> release(need(before.account(), before.config(), source), image));
+            }
+        }
+        known = image.streams();
+    }
+
+    private void release(Need need, MetaImage image) {
+        StreamSource source = need.consumer.source();
+        // The imports that led to another account's stream may be gone.
+        Collection<StreamAssignment> origins = source.external() == null
+                ? image.stream(need.account, source.name()).stream().toList()
+                : image.streams().values();
+        for (StreamAssignment origin : origins) {
+            WantedConsumer consumer = origin.consumers().get(need.consumer.name());
+            if (consumer != null && !isNeeded(need, origin, image)) {
+                meta.submit(new MetaCommand.DeleteConsumer(origin.id(), consumer.id(), consumer.revision()))
+                        .whenComplete((reply, failure) -> {
+                            if (failure != null) {
+                                LOG.warn(
+                                        "the consumer of a former copy may have to be deleted by hand stream={} consumer={} cause={}",
+                                        origin.config().name(),
+                                        need.consumer.name(),
+                                        failure.toString());
+                            }
+                        });
+            }
+        }
+    }
+
+    private boolean isNeeded(Need need, StreamAssignment origin, MetaImage image) {
+        StreamConfig copy = image.stream(need.account, need.copy)
+                .map(StreamAssignment::config)
+                .orElse(null);
+        return copy != null
+                && copy.origins().all().stream()
+                        .filter(source -> source.consumer() == null
+                                && source.name().equals(origin.config().name()))
+                        .anyMatch(source ->
+                                need(need.account, copy, source).consumer.name().equals(need.consumer.name()));
+    }
+}
