@@ -147,7 +147,7 @@ public record StreamConfig(
         MEMORY
     }
 
-    /** As asked for; shown again, of no effect yet on what is stored. */
+    /** Whether blocks are compressed on disk. The name is nats-server's, the codec is Deflate. */
     public enum Compression {
         NONE,
         S2

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,21 +43,29 @@ final class BlockLog {
     private final @Nullable TreeMap<Long, BlockInfo> infos;
 
     private final ReadBlocks read;
+    /** Whether blocks are written as {@link PackedBlocks} now. */
+    private final BooleanSupplier packs;
 
-    private BlockLog(int stream, Totals totals, @Nullable TreeMap<Long, BlockInfo> infos, ReadBlocks read) {
+    private BlockLog(
+            int stream,
+            Totals totals,
+            @Nullable TreeMap<Long, BlockInfo> infos,
+            ReadBlocks read,
+            BooleanSupplier packs) {
         this.stream = stream;
         this.totals = totals;
         this.infos = infos;
         this.read = read;
+        this.packs = packs;
     }
 
     /** The log for the stream's state machine, through which every change goes. */
-    static BlockLog owning(int stream, Totals totals) {
-        return new BlockLog(stream, totals, new TreeMap<>(), ReadBlocks.NONE);
+    static BlockLog owning(int stream, Totals totals, BooleanSupplier packs) {
+        return new BlockLog(stream, totals, new TreeMap<>(), ReadBlocks.NONE, packs);
     }
 
     static BlockLog reading(int stream, Totals totals, ReadBlocks read) {
-        return new BlockLog(stream, totals, null, read);
+        return new BlockLog(stream, totals, null, read, () -> false);
     }
 
     Totals totals() {
@@ -83,7 +92,7 @@ final class BlockLog {
     /** The totals must be written after it. */
     void append(WriteBatch batch, BlockInfo info, MessageBlock block) {
         Bytes key = key(info.firstSequence());
-        batch.put(BLOCKS, key, block.bytes());
+        batch.put(BLOCKS, key, packs.getAsBoolean() ? PackedBlocks.pack(block.bytes()) : block.bytes());
         batch.put(BLOCK_INFO, key, info.encode());
         totals.longestBlock = Math.max(totals.longestBlock, info.count());
         totals.smallBlocks += info.isSmall() ? 1 : 0;
@@ -301,7 +310,7 @@ final class BlockLog {
         if (value == null) {
             throw new IllegalStateException("stream " + stream + ": block " + firstSequence + " is missing");
         }
-        MessageBlock block = MessageBlock.parse(value);
+        MessageBlock block = MessageBlock.parse(PackedBlocks.unpack(value));
         kept.put(firstSequence, block);
         return block;
     }

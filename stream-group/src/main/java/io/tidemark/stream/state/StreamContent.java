@@ -44,7 +44,7 @@ final class StreamContent {
         this.maxRemoved = maxRemoved;
         this.config = config;
         this.totals = totals;
-        blocks = BlockLog.owning(stream, totals);
+        blocks = BlockLog.owning(stream, totals, this::isCompressed);
         subjects = new SubjectIndex(stream, totals, () -> this.config.limits().maxMessagesPerSubject() > 0);
         dedup = new DedupWindow(stream);
         due = new DueTable(stream);
@@ -55,6 +55,10 @@ final class StreamContent {
     /** Whether the entry that is being applied knows these rules. */
     boolean follows(Rules wanted) {
         return rules.isAtLeast(wanted);
+    }
+
+    private boolean isCompressed() {
+        return config.compression() == StreamConfig.Compression.S2 && follows(Rules.FORMAT_6);
     }
 
     /** Takes over what a log has left. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *                   8                                       the log's time (8) at which the stream left the group
  *                32                                  how far the subjects' index is cleared of a cut, see IndexSweep
  *   stream_state    of stream number 0, which no stream has: GroupRows
- *   blocks          first sequence (8)                      MessageBlock, as it came
+ *   blocks          first sequence (8)                      MessageBlock, as it came or as PackedBlocks has it
  *   block_info      first sequence (8)                      BlockInfo: what of the block is alive, who wrote it
  *   subjects        subject                                 SubjectSummary: count, first, last
  *   subject_blocks  subject, 0x00, block's sequence (8)     Offsets of the subject's live messages in that block;
