@@ -85,7 +85,9 @@ final class StreamMembers {
         entering.ifPresent(next::add);
         // Never fewer copies than before: one goes with each that comes, and the rest once nobody is to come any more.
         boolean isComplete = wanted.stream().allMatch(isMember);
-        if (entering.isPresent() || isComplete && !isRemoval) {
+        // Ratis refuses a change that replaces half of the members: a group of two grows first.
+        boolean isSwap = entering.isPresent() && current.size() > 2;
+        if (isSwap || isComplete && !isRemoval) {
             // One that is away, or was another store of its node, first: the others could be no majority with it.
             retiring.stream()
                     .filter(id -> !id.equals(now.self()))
