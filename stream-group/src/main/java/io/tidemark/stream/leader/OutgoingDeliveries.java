@@ -1,6 +1,5 @@
 package io.tidemark.stream.leader;
 
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.leader.Progress.Planned;
 import io.tidemark.stream.leader.Progress.ToClient;
 import io.tidemark.stream.leader.Progress.Withdrawal;
@@ -90,18 +89,5 @@ final class OutgoingDeliveries {
 
     private static long sizeOf(StoredMessage message) {
         return message.headers().size() + (long) message.payload().size();
-    }
-
-    /** A small message with bytes of its own: while it waits for the log, it would keep all of its block. */
-    static StoredMessage apart(StoredMessage message) {
-        boolean isSmall = sizeOf(message) < message.payload().array().length / 4;
-        return isSmall
-                ? new StoredMessage(
-                        message.sequence(),
-                        message.timeNanos(),
-                        message.subject(),
-                        Bytes.wrap(message.headers().toArray()),
-                        Bytes.wrap(message.payload().toArray()))
-                : message;
     }
 }

@@ -310,7 +310,7 @@ final class RecordedConsumer extends ConsumerService {
         }
         consumerSequence++;
         reserve(request, bytes);
-        outgoing.add(new ToClient(delivery, entry, OutgoingDeliveries.apart(message), ackReply, bytes, request));
+        outgoing.add(new ToClient(delivery, entry, message.apart(), ackReply, bytes, request));
         return entry;
     }
 

@@ -309,6 +309,10 @@ final class Appender {
         if (rollsUp(subject, headers) && subject.wanted && (runCount > 0 || !overLimit.isEmpty())) {
             // What is beyond the limits goes before the roll-up makes room, as if the messages had come one by one.
             closeRun();
+            if (content.follows(Rules.FORMAT_6)) {
+                overlay.write(0, position.timeNanos()); // forgets summaries that the eviction may delete
+                near = null;
+            }
             evict();
             accept(walk, overlay.touch(subject.subject), headers, overlay.lastSequence() + 1);
         } else {
