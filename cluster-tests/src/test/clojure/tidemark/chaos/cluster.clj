@@ -36,11 +36,12 @@
       [(str "127.0.0.1:" client) (str "127.0.0.1:" monitor) (str "127.0.0.1:" cluster) raft])))
 
 (defn- configuration
-  [name data [client monitor cluster raft] routes]
+  [name data [client monitor cluster raft] routes admin?]
   (string/join "\n" [(str "server_name: " name)
                      (str "listen: " client)
                      (str "http: \"" monitor "\"")
                      (str "jetstream { store_dir: \"" data "\" }")
+                     (if admin? "accounts { $SYS { users: [{ user: admin, password: admin }] } }" "")
                      (if (next routes)
                        (str "cluster { name: chaos, listen: " cluster ", raft_port: " raft
                             ", routes: [" (string/join ", " routes) "] }")
@@ -49,16 +50,17 @@
 
 (defn- node
   "A node in a directory of its own."
-  [{:keys [directory network disks? sync-breaker routes]} name place [client monitor :as listeners]]
+  [{:keys [directory network disks? sync-breaker routes first-program]} name place [client monitor :as listeners]]
   (let [home (doto (io/file directory place) .mkdirs)
         data (doto (io/file home "data") .mkdirs)
         config (io/file home "node.conf")
         syncs (io/file home "syncs")
         disk (when disks? (disk/open! (io/file home "disk.ext4") data))]
-    (spit config (configuration name data listeners routes))
+    (spit config (configuration name data listeners routes (nil? first-program)))
     {:name name
      :place place
      :url (str "nats://" client)
+     :admin-url (when-not first-program (str "nats://admin:admin@" client))
      :monitor (str "http://" monitor)
      :config config
      :data data
@@ -95,6 +97,14 @@
         where (zipmap (keys nodes) (listeners network (count nodes) 100))]
     (for [name names]
       (node (assoc options :disks? false) name (str name "-again") (where name)))))
+
+(defn stand-in
+  "A node that the cluster doesn't know, on the machine of one that it does: another name, directory and ports."
+  [{:keys [options nodes]} name]
+  (let [where (zipmap (keys nodes) (listeners (:network options) (count nodes) 100))
+        other (str name "-stand-in")]
+    (assoc (node (assoc options :disks? false) other other (where name))
+           :enter (:enter (nodes name)))))
 
 (defn nodes
   "All nodes, or those of some names."

@@ -65,8 +65,10 @@
     [from to]))
 
 (doseq [kind [:cut :mute :deaf]]
-  (defmethod missing kind [_ {:keys [network]}]
-    (when-not network "network namespaces aren't permitted"))
+  (defmethod missing kind [_ {:keys [network nodes]}]
+    (cond
+      (= 1 (count nodes)) "there is one node"
+      (not network) "network namespaces aren't permitted"))
   (defmethod strike! kind [fault {:keys [cluster]} struck]
     (network/cut! (:network cluster) (directions fault cluster struck)))
   (defmethod lift! kind [fault {:keys [cluster]} struck]
@@ -131,6 +133,8 @@
   [{:keys [log]}]
   (string/includes? (slurp log) "runs already"))
 
+(defmethod missing :copy [_ {:keys [nodes]}]
+  (when (= 1 (count nodes)) "there is one node"))
 (defmethod strike! :copy
   [{:keys [copied back]} {:keys [cluster leader]} _]
   (let [copies (cluster/copies cluster (case copied
@@ -141,6 +145,34 @@
       (await/until! (str "the second " (:name copy) " is refused") back #(refused? copy)))))
 (defmethod lift! :copy [_ {:keys [cluster]} _]
   (cluster/kill! cluster (remove (set (keys (:nodes cluster))) (keys @(:processes cluster)))))
+
+(defn- replace!
+  "Kills a node, has an empty one of another name join, and removes the dead one; waits until the new one has its replica."
+  [{:keys [back]} {:keys [cluster stream replicas connection]} struck dead fresh]
+  (cluster/kill! cluster [(:place dead)])
+  (wipe! (:data fresh))
+  (cluster/start-node! cluster fresh)
+  (await/until! (str (:name fresh) " has joined") back #(cluster/healthy? fresh))
+  (let [admin (nats/connect (:admin-url (first (remove (comp (set struck) :name) (cluster/nodes cluster)))))]
+    (try
+      (nats/api admin "SERVER.REMOVE" (nats/json {:peer (:name dead)}) 15000)
+      (finally (nats/close! admin))))
+  (await/until! (str (:name fresh) " has the replica of " (:name dead)) back
+                #(let [followers (nats/followers (connection) stream)]
+                   (and (= (dec replicas) (count followers))
+                        (every? :current followers)
+                        (not-any? (comp #{(:name dead)} :name) followers)
+                        (every? (comp #{replicas} :size) (vals (cluster/groups fresh)))
+                        (cluster/healthy? fresh)))))
+
+(defmethod missing :replace [_ {:keys [nodes]}]
+  (cond
+    (< (count nodes) 3) "no majority would be left"
+    (not-every? :admin-url (vals nodes)) "there is no system user with --from"))
+(defmethod strike! :replace [fault {:keys [cluster] :as context} [name :as struck]]
+  (replace! fault context struck ((:nodes cluster) name) (cluster/stand-in cluster name)))
+(defmethod lift! :replace [fault {:keys [cluster] :as context} [name :as struck]]
+  (replace! fault context struck (cluster/stand-in cluster name) ((:nodes cluster) name)))
 
 (def ^:private bulk-bytes 65536)
 (def ^:private bulk-messages 1200)

@@ -37,7 +37,8 @@
    {:name "upgrade" :title "all stopped, another build started" :kind :upgrade :whom :all :seconds 0 :back 60}
    {:name "rolling-restart" :title "one node after the other restarted" :kind :roll :signal "TERM" :whom :each :seconds 0 :back 60}
    {:name "lame-duck" :title "the same by lame duck mode" :kind :roll :signal "USR2" :whom :each :seconds 0 :back 60}
-   {:name "replicas" :title "one replica, and all again" :kind :replicas :whom :none :seconds 0 :back 60}])
+   {:name "replicas" :title "one replica, and all again" :kind :replicas :whom :none :seconds 0 :back 60}
+   {:name "replace" :title "a new node joins, the dead leader is removed; and back" :kind :replace :whom :leader :seconds 2 :back 90}])
 
 (defn fault
   "The fault of a name; throws where there is none."
