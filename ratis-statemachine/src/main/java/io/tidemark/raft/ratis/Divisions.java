@@ -1,11 +1,16 @@
 package io.tidemark.raft.ratis;
 
+import io.tidemark.raft.DamagedGroupException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
+import io.tidemark.storage.Reads;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.segmented.LogBuffer;
@@ -21,9 +26,20 @@ final class Divisions {
     private final Disk disk;
     private final Executor slow;
     private final Set<GroupId> reachable;
+    private final Function<GroupId, Optional<Peer>> onlyHolder;
 
-    /** @param reachable the groups that other nodes' requests are let through to; kept by this class */
-    Divisions(RatisCalls calls, GroupFiles files, Disk disk, Executor slow, Set<GroupId> reachable) {
+    /**
+     * @param reachable the groups that other nodes' requests are let through to; kept by this class
+     * @param onlyHolder this node, where it is certain that no other one has a member of the group
+     */
+    Divisions(
+            RatisCalls calls,
+            GroupFiles files,
+            Disk disk,
+            Executor slow,
+            Set<GroupId> reachable,
+            Function<GroupId, Optional<Peer>> onlyHolder) {
+        this.onlyHolder = onlyHolder;
         this.calls = calls;
         this.files = files;
         this.disk = disk;
@@ -31,10 +47,37 @@ final class Divisions {
         this.reachable = reachable;
     }
 
-    /** Before each opening of the log: what is read from it counts as durable from then on. */
-    void examineLog(GroupId id, Applied applied) throws IOException {
+    /**
+     * Before each opening of the log: what is read from it counts as durable from then on.
+     *
+     * @param content all of it durable
+     * @return the members to start with; none where Ratis finds them in its files, or hears them from a leader
+     */
+    List<Peer> examine(GroupId id, Reads content) throws IOException {
+        Applied applied = Applied.read(content);
+        examineLog(id, applied);
+        Optional<List<Peer>> founders = applied.index() < 0 ? files.founders(id) : Optional.empty();
+        if (founders.isPresent()) {
+            return founders.get();
+        }
+        Path log = files.log(id);
+        if (StoredMembers.restore(content, log) || StoredMembers.isLogged(log, 0, Math.max(0, applied.index()))) {
+            return List.of();
+        }
+        return List.of(onlyHolder
+                .apply(id)
+                .orElseThrow(() -> new DamagedGroupException("group " + id + ": the record of its members is lost")));
+    }
+
+    private void examineLog(GroupId id, Applied applied) throws IOException {
         boolean distrusted = files.isLogDistrusted(id);
-        new LogDoctor(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
+        try {
+            new LogDoctor(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
+        } catch (IOException e) {
+            files.distrustLog(id); // After a sync that has failed, the next one succeeds and writes nothing.
+            files.keepDistrust(id);
+            throw e;
+        }
         if (distrusted) {
             files.trustLog(id);
         }

@@ -3,21 +3,21 @@ package io.tidemark.raft.ratis;
 import io.tidemark.raft.DamagedGroupException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
-import io.tidemark.raft.PeerId;
 import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +88,11 @@ final class GroupFiles {
         Files.deleteIfExists(groups.resolve(id.toString()).resolve("in_use.lock"));
     }
 
+    /** The port that was drawn; 0 where none was, or its file is damaged. */
     int portDrawn() throws IOException {
-        return Files.exists(port) ? Integer.parseInt(Files.readString(port).strip()) : 0;
+        String noted = Files.exists(port) ? text(port).strip() : "";
+        int number = noted.matches("[0-9]{4,5}") ? Integer.parseInt(noted) : 0;
+        return number <= 0xffff ? number : 0;
     }
 
     void notePort(int value) throws IOException {
@@ -111,10 +114,9 @@ final class GroupFiles {
      * Makes the group's directory where it isn't there.
      *
      * @param founders empty for a member that joins
-     * @return the members to start with where the log holds no configuration; empty for a member that joined
      * @throws DamagedGroupException where the member was here before and its log is gone, or its content is damaged
      */
-    List<Peer> prepare(GroupId id, List<Peer> founders) throws IOException {
+    void prepare(GroupId id, List<Peer> founders) throws IOException {
         Path directory = groups.resolve(id.toString());
         Path note = notes.resolve(id.toString());
         if (!holds(id)) {
@@ -122,7 +124,7 @@ final class GroupFiles {
         }
         Path damage = directory.resolve("damaged");
         if (Files.exists(damage)) {
-            throw new DamagedGroupException("group " + id + ": " + Files.readString(damage));
+            throw new DamagedGroupException("group " + id + ": " + text(damage));
         }
         Path staged = directory.resolve("staged");
         if (!Files.exists(note)) {
@@ -131,12 +133,20 @@ final class GroupFiles {
                 DurableFiles.write(staged, "");
             }
             List<Peer> noted = Files.exists(staged) ? List.of() : founders;
-            DurableFiles.write(
-                    note, noted.stream().map(peer -> line(peer) + "\n").collect(Collectors.joining()));
+            DurableFiles.write(note, FoundersNote.text(noted));
         }
-        return Files.exists(staged)
-                ? List.of()
-                : Files.readAllLines(note).stream().map(GroupFiles::peer).toList();
+    }
+
+    /** With whom the group was formed: nobody for a member that joined. Empty where the note is damaged. */
+    Optional<List<Peer>> founders(GroupId id) throws IOException {
+        return Files.exists(groups.resolve(id.toString()).resolve("staged"))
+                ? Optional.of(List.of())
+                : FoundersNote.parse(text(notes.resolve(id.toString())));
+    }
+
+    /** Reads a file whose bytes may be damaged, and no UTF-8 any more. */
+    static String text(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
     /** The member can't start any more until it has left. */
@@ -147,9 +157,18 @@ final class GroupFiles {
     /**
      * Notes that a write or a sync of the log has failed. The kernel then takes its pages for written, and shows them to
      * readers, until it drops them.
+     *
+     * @return false where that was known
      */
-    void distrustLog(GroupId id) {
-        distrusted.add(id);
+    boolean distrustLog(GroupId id) {
+        return distrusted.add(id);
+    }
+
+    /** Lets the next process know of {@link #distrustLog}. Waits for the disk. */
+    void keepDistrust(GroupId id) {
+        if (!distrusted.contains(id) || Files.exists(distrustNote(id))) {
+            return;
+        }
         try {
             DurableFiles.write(distrustNote(id), "");
         } catch (IOException e) {
@@ -220,7 +239,7 @@ final class GroupFiles {
         Path current = draft.resolve("current");
         Files.createDirectories(current);
         Files.createDirectories(draft.resolve("sm"));
-        String meta = Files.exists(vote) ? Files.readString(vote) : RaftMeta.INITIAL.text();
+        String meta = Files.exists(vote) ? text(vote) : RaftMeta.INITIAL.text();
         DurableFiles.write(current.resolve(RaftMeta.NAME), meta);
         if (staged) {
             DurableFiles.write(draft.resolve("staged"), "");
@@ -231,15 +250,6 @@ final class GroupFiles {
         if (Files.deleteIfExists(vote)) {
             DurableFiles.sync(votes);
         }
-    }
-
-    private static String line(Peer peer) {
-        return peer.id() + " " + peer.address() + " " + peer.kind();
-    }
-
-    private static Peer peer(String line) {
-        String[] parts = line.split(" ");
-        return new Peer(PeerId.parse(parts[0]), parts[1], Peer.Kind.valueOf(parts[2]));
     }
 
     /** Whether a name is a group's id in text. */

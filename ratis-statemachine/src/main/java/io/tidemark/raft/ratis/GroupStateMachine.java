@@ -269,9 +269,18 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     /** Entries of Ratis' own: they move the position, too. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        move(term, index, null);
+    }
+
+    @Override
+    public void applyMembers(LogEntryProto entry) {
+        move(entry.getTerm(), entry.getIndex(), entry);
+    }
+
+    private void move(long term, long index, @Nullable LogEntryProto members) {
         try {
             synchronized (writing) {
-                move(term, index);
+                moveNow(term, index, members);
             }
         } catch (RuntimeException e) {
             failed(e, null);
@@ -279,11 +288,14 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         }
     }
 
-    private void move(long term, long index) {
+    private void moveNow(long term, long index, @Nullable LogEntryProto members) {
         synchronized (lock) {
             if (index > applied.index()) {
                 Applied after = new Applied(index, term, applied.timeNanos(), applied.groupNumber());
                 WriteBatch batch = store.batch();
+                if (members != null) {
+                    StoredMembers.write(members, batch);
+                }
                 after.write(batch);
                 store.write(batch);
                 advance(after);

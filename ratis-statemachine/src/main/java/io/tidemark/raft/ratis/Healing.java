@@ -86,6 +86,7 @@ final class Healing {
     /** Mends what needs it, and gives back what idle members hold. */
     void look() {
         for (RatisGroup<?, ?, ?> group : groups.values()) {
+            group.watchBacklog();
             if (group.isStuck()) {
                 reopen(group);
             } else if (group.isDown()) {
@@ -111,6 +112,7 @@ final class Healing {
             if (group.isDown()
                     && !damaged.containsKey(group.id())
                     && group.retry().begin(System.nanoTime())) {
+                group.backlog().failed();
                 openAgain(group);
             }
         });
@@ -122,13 +124,20 @@ final class Healing {
         store.flush();
         List<Peer> members;
         try {
-            members = files.prepare(group.id(), List.of());
-            divisions.examineLog(group.id(), Applied.read(group.store()));
+            files.prepare(group.id(), List.of());
+            members = divisions.examine(group.id(), group.store());
         } catch (DamagedGroupException e) {
             throw damaged(group.id(), group.name(), e);
+        } catch (CorruptException e) {
+            throw unreadable(group.id(), e);
         }
         group.renew();
-        open(group, members);
+        try {
+            open(group, members);
+        } catch (IOException | RuntimeException | Error e) {
+            group.failed(e); // A division that was opened by half looks like one that is starting.
+            throw e;
+        }
     }
 
     /** Apply, the log or a read failed: the division is of no use any more, and if it leads, another must. */
@@ -136,9 +145,7 @@ final class Healing {
         divisions.cutOff(group.id()); // At once: it would go on to acknowledge what it has in memory.
         repair(group, () -> {
             try {
-                if (cause instanceof IOException) {
-                    files.distrustLog(group.id());
-                }
+
                 if (CorruptException.isCauseOf(cause)) {
                     noteUnreadable(group.id(), cause);
                 }
@@ -146,6 +153,13 @@ final class Healing {
                 divisions.close(group);
             }
         });
+    }
+
+    /** A write, a sync or a read of the member's log has failed, whatever else has failed before. */
+    void logFailed(RatisGroup<?, ?, ?> group) {
+        if (files.distrustLog(group.id())) {
+            repair(group, () -> files.keepDistrust(group.id()));
+        }
     }
 
     private interface Repair {

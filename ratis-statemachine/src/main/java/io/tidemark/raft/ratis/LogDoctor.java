@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Bad bytes above it, and at or below a commit index that an entry behind them carries: acknowledged data is
  *       damaged. Nothing is changed, and the member must not start.
  *   <li>Anything else is the torn tail of a last, unsynced write, and is cut, even where valid entries follow.
+ *   <li>A log that ends before the applied index, as after an install, is dropped: Ratis would append nothing behind the gap.
  *   <li>A last entry of a later term than {@code raft-meta} knows raises that term.
  * </ul>
  *
@@ -108,11 +109,24 @@ final class LogDoctor {
             throw new DamagedGroupException("log " + current + " begins at " + first + ", but only entries up to "
                     + appliedIndex + " are in the store");
         }
-        if (!bad) {
-            return true;
+        if (bad) {
+            judge(segments, found, expected);
+        } else if (expected <= appliedIndex) {
+            LOG.info(
+                    "log ends before the content, and is dropped log={} last={} applied={}",
+                    current,
+                    expected - 1,
+                    appliedIndex);
+            deleteAll(segments);
         }
-        judge(segments, found, expected);
-        return false;
+        return !bad;
+    }
+
+    private void deleteAll(List<SegmentFile> segments) throws IOException {
+        for (SegmentFile segment : segments) {
+            Files.delete(segment.path());
+        }
+        DurableFiles.sync(current);
     }
 
     /** @param bad the first index without a valid entry, where there should be one or the log's clean end */
@@ -139,10 +153,7 @@ final class LogDoctor {
         }
         LOG.warn("torn tail cut log={} at={} applied={}", current, bad, appliedIndex);
         if (bad <= appliedIndex) {
-            for (SegmentFile segment : segments) {
-                Files.delete(segment.path());
-            }
-            DurableFiles.sync(current);
+            deleteAll(segments);
         } else {
             cut(segments, sound, bad);
         }

@@ -26,8 +26,22 @@ public record RatisConfig(
         String advertisedHost,
         ClusterSecret secret,
         @Nullable SSLContext tls,
-        List<Table> tables) {
+        List<Table> tables,
+        ClusterFacts cluster) {
     public RatisConfig {
         tables = List.copyOf(tables);
+    }
+
+    /** Of a host that is told nothing of its cluster. */
+    public RatisConfig(
+            Path directory,
+            PeerId self,
+            String listenHost,
+            int port,
+            String advertisedHost,
+            ClusterSecret secret,
+            @Nullable SSLContext tls,
+            List<Table> tables) {
+        this(directory, self, listenHost, port, advertisedHost, secret, tls, tables, ClusterFacts.NONE);
     }
 }

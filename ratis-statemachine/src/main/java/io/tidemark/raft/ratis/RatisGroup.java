@@ -13,12 +13,11 @@ import io.tidemark.raft.ratis.ProposedEntry.Proposal;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.View;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +31,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -52,12 +50,9 @@ final class RatisGroup<C extends Command, R, E>
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroup.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final long BYTES_IN_FLIGHT_MAX = 10 << 20;
-    private static final long CURRENT_LAG_MAX = 16;
 
     /** Before a round that has proven nothing is repeated, or asks those that it had spared. */
     private static final long ROUND_PAUSE_MILLIS = 20;
-
-    private static final long OFFLINE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final GroupSpec<C, R, E> spec;
     private final RatisHost host;
@@ -65,6 +60,7 @@ final class RatisGroup<C extends Command, R, E>
     private final ProposalQueue<C, R> queue;
     private final TermRounds rounds = new TermRounds(this);
     private final Retry retry = new Retry();
+    private final Backlog backlog = new Backlog();
     private final DiskWatch diskWatch;
     private final long drawnNumber = 1 + (RANDOM.nextLong() >>> 1);
 
@@ -278,46 +274,9 @@ final class RatisGroup<C extends Command, R, E>
     public GroupStatus status() {
         Leadership now = leadership();
         Division current = begun();
-        List<GroupStatus.Member> members = current == null ? List.of() : members(current, now);
+        List<GroupStatus.Member> members = current == null ? List.of() : MemberStatuses.of(current, now, host.self());
         return new GroupStatus(
                 now, leaderSinceNanos, commitIndex(), machine.applied().index(), members);
-    }
-
-    private List<GroupStatus.Member> members(Division current, Leadership now) {
-        // Followers stand in the same order in the role's info and among the match indices: both list the appenders.
-        Map<String, Long> matched = new HashMap<>();
-        Map<String, Long> active = new HashMap<>();
-        long[] matches = current.getInfo().isLeader() ? current.getInfo().getFollowerMatchIndices() : new long[0];
-        int place = 0;
-        for (ServerRpcProto follower :
-                current.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
-            String id = follower.getId().getId().toStringUtf8();
-            active.put(id, TimeUnit.MILLISECONDS.toNanos(follower.getLastRpcElapsedTimeMs()));
-            if (place < matches.length) {
-                matched.put(id, matches[place++]);
-            }
-        }
-        boolean leads = now.role() == Role.LEADER || now.role() == Role.ELECTED;
-        long commit = commitIndex();
-        List<GroupStatus.Member> members = new ArrayList<>();
-        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
-            for (RaftPeer peer : current.getRaftConf().getCurrentPeers(role)) {
-                String id = peer.getId().toString();
-                boolean self = id.equals(host.self().toString());
-                Peer member = RatisCalls.peer(peer, role);
-                if (!leads) {
-                    boolean reached = self || member.id().equals(now.leader());
-                    members.add(new GroupStatus.Member(member, reached, false, 0, -1));
-                    continue;
-                }
-                long lag = self ? 0 : Math.max(0, commit - matched.getOrDefault(id, -1L));
-                long silentNanos = self ? 0 : active.getOrDefault(id, Long.MAX_VALUE);
-                boolean offline = silentNanos > OFFLINE_AFTER_NANOS;
-                members.add(
-                        new GroupStatus.Member(member, !offline && lag <= CURRENT_LAG_MAX, offline, lag, silentNanos));
-            }
-        }
-        return members;
     }
 
     /** Empty where this member doesn't lead, and while a change is under way. */
@@ -406,6 +365,9 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public void failed(Throwable cause) {
+        if (cause instanceof IOException) {
+            host.healing().logFailed(this);
+        }
         if (failure == null) {
             host.healing().failed(this, cause); // Before anybody finds the member down, and opens it again.
             failure = cause;
@@ -451,8 +413,27 @@ final class RatisGroup<C extends Command, R, E>
         return leadership().role() == Role.DOWN;
     }
 
+    /** Whether the member has stopped for an error, and hasn't caught up since. */
     boolean hasFailed() {
-        return failure != null;
+        return failure != null || (backlog.hasEverFailed() && !hasCaughtUp());
+    }
+
+    boolean hasCaughtUp() {
+        return backlog.isCleared(leadership(), machine.applied(), leaderCommit());
+    }
+
+    void watchBacklog() {
+        if (!hasCaughtUp()) {
+            backlog.tick(leaderCommit());
+        }
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    private long leaderCommit() {
+        return division() instanceof ShortcutDivision open ? open.leaderCommit() : -1;
     }
 
     /** The member is closed: what waits is refused. */

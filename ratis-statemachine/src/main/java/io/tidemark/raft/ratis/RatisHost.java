@@ -9,21 +9,16 @@ import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RangeTransfer;
-import io.tidemark.raft.Seed;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.raft.ratis.transport.TransportConfig;
-import io.tidemark.raft.ratis.transport.VoteKeeper;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
-import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
-import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -33,13 +28,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
@@ -62,7 +55,7 @@ public final class RatisHost implements GroupHost {
     private static final Logger LOG = LoggerFactory.getLogger(RatisHost.class);
     private static final long BYTES_IN_FLIGHT_MAX = 64 << 20;
     private static final int QUICK_THREADS = 4;
-    private static final long SEED_SECONDS = 10;
+
     private static final long DISK_WATCH_MILLIS = 250;
 
     /** Under way at once, of all groups; more of them only wait for a processor. */
@@ -79,6 +72,7 @@ public final class RatisHost implements GroupHost {
     private final RangeDonor donor;
     private final RangeFetch.Surroundings fetching;
     private final DiskReserve reserve;
+    private final Runs runs;
     private final StoreWatch storeWatch;
     private final CompletableFuture<Void> storeLost = new CompletableFuture<>();
     private final Budget budget = new Budget(BYTES_IN_FLIGHT_MAX, null);
@@ -95,6 +89,9 @@ public final class RatisHost implements GroupHost {
 
     /** Groups whose content may be newer than what the store holds durably. */
     private final Set<GroupId> opened = ConcurrentHashMap.newKeySet();
+
+    /** Groups whose last start has failed. */
+    private final Set<GroupId> unstartable = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService quick =
             Executors.newFixedThreadPool(QUICK_THREADS, DaemonThreads.numbered("raft-quick"));
@@ -129,6 +126,7 @@ public final class RatisHost implements GroupHost {
         fetching = new RangeFetch.Surroundings(config.self(), store, tables, transfer, slow, tasks);
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
+        runs = new Runs(config.directory(), config.self(), config.cluster()::clusterId, slow);
         int port = config.port() != 0 ? config.port() : files.portDrawn();
         RaftProperties properties = RatisSettings.create();
         RatisSettings.storage(properties, files.scan());
@@ -141,17 +139,8 @@ public final class RatisHost implements GroupHost {
                 config.tls(),
                 reachable::contains,
                 slow,
-                new VoteKeeper() {
-                    @Override
-                    public void keep(GroupId group) throws IOException {
-                        disk.sync(files.log(group));
-                    }
-
-                    @Override
-                    public boolean mayTakeOver() {
-                        return !reserve.isFull();
-                    }
-                });
+                new Votes(groups, files, disk, reserve, runs),
+                runs);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
                 .setProperties(properties)
@@ -160,7 +149,7 @@ public final class RatisHost implements GroupHost {
                 .build();
         RatisSettings.storage(properties, files.groups());
         calls = new RatisCalls(server);
-        divisions = new Divisions(calls, files, disk, slow, reachable);
+        divisions = new Divisions(calls, files, disk, slow, reachable, this::onlyHolder);
         healing = new Healing(groups, divisions, files, store, tasks);
         flushes = new Flushes(groups, store, new LogKeeping(groups, calls, files, donor, reserve::freeBytes));
         logMemory = new LogMemory(groups, calls);
@@ -227,7 +216,16 @@ public final class RatisHost implements GroupHost {
 
     @Override
     public <C extends Command, R, E> CompletableFuture<Group<C, R>> start(GroupSpec<C, R, E> spec) {
-        return tasks.run(spec.id(), () -> startNow(spec));
+        return tasks.run(spec.id(), () -> {
+            try {
+                Group<C, R> started = startNow(spec);
+                unstartable.remove(spec.id());
+                return started;
+            } catch (IOException | RuntimeException | Error e) {
+                unstartable.add(spec.id());
+                throw e;
+            }
+        });
     }
 
     @SuppressWarnings("unchecked") // A group's id says what it replicates.
@@ -248,11 +246,11 @@ public final class RatisHost implements GroupHost {
             throw new IllegalArgumentException("group " + id + ": " + self() + " isn't among its founders");
         }
         if (fresh && spec.seed() != null && !spec.founders().isEmpty()) {
-            plant(id, spec.seed());
+            Seeding.plant(store, id, spec.seed());
         }
         held.add(id); // whatever becomes of the start
         try {
-            members = files.prepare(id, spec.founders());
+            files.prepare(id, spec.founders());
             GroupStore range = store.open(id.toString());
             Applied applied = durable(id, range);
             if (fresh && applied.index() >= 0) {
@@ -260,7 +258,7 @@ public final class RatisHost implements GroupHost {
                 files.noteDamage(id, damage); // The next start finds a log: the one that this one has made.
                 throw new DamagedGroupException(damage);
             }
-            divisions.examineLog(id, applied);
+            members = divisions.examine(id, range);
             group = new RatisGroup<>(spec, this, range);
         } catch (DamagedGroupException e) {
             throw healing.damaged(id, spec.name(), e);
@@ -281,34 +279,18 @@ public final class RatisHost implements GroupHost {
         return group;
     }
 
-    /** Comes before anything of the group's log is there: a founder that has one and lacks the seed would be another group. */
-    private void plant(GroupId id, Seed seed) throws IOException {
-        if (store.find(id.toString())
-                .filter(range -> Applied.read(range).index() >= 0)
-                .isPresent()) {
-            return; // It has applied entries, and lost its log.
-        }
-        try (StagedRange range = store.stage(id.toString())) {
-            seed.known().get(SEED_SECONDS, TimeUnit.SECONDS);
-            long timeNanos = seed.fill(range);
-            WriteBatch batch = range.batch();
-            new Applied(-1, 0, timeNanos, 0).write(batch);
-            range.write(batch);
-            range.commit();
-        } catch (TimeoutException | ExecutionException e) {
-            throw new IOException("group " + id + " can't begin yet: what it begins with isn't known here", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("group " + id + " isn't started any more");
-        }
-    }
-
     /** What Ratis calls a snapshot must be durable: what this process has written since isn't. */
     private Applied durable(GroupId id, GroupStore range) {
         if (!opened.add(id)) {
             store.flush();
         }
         return Applied.read(range);
+    }
+
+    private Optional<Peer> onlyHolder(GroupId id) {
+        return config.cluster().isOnlyHolder(id)
+                ? Optional.of(new Peer(self(), address, Peer.Kind.VOTER))
+                : Optional.empty();
     }
 
     private void watchDisks() {
@@ -388,6 +370,7 @@ public final class RatisHost implements GroupHost {
     private void forget(GroupId id) {
         healing.forget(id);
         opened.remove(id);
+        unstartable.remove(id);
         held.remove(id);
     }
 
@@ -455,10 +438,21 @@ public final class RatisHost implements GroupHost {
         return reserve.isFull();
     }
 
-    /** Whether the group's member here has stopped for an error, and isn't open again yet. */
+    /** Whether the group's member here can't be started, or has stopped for an error and hasn't caught up since. */
     public boolean hasFailed(GroupId id) {
         RatisGroup<?, ?, ?> group = groups.get(id);
-        return group != null && group.hasFailed();
+        return unstartable.contains(id) || (group != null && group.hasFailed());
+    }
+
+    /** Whether the group's member here has led, or applied what its leader had committed, since it was opened. */
+    public boolean hasCaughtUp(GroupId id) {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        return group != null && group.hasCaughtUp();
+    }
+
+    /** Knows whether this node's directory is an older copy. */
+    public Runs runs() {
+        return runs;
     }
 
     /** Completes when the store takes nothing any more though the disk does: only a new start of the node helps. */
@@ -480,6 +474,7 @@ public final class RatisHost implements GroupHost {
             LOG.warn("raft server didn't close cleanly", e);
         }
         donor.close();
+        runs.flush();
         slow.shutdownNow();
         quick.shutdown();
     }

@@ -339,4 +339,16 @@ class LogDoctorTest {
 
         assertThatThrownBy(() -> examine(2)).isInstanceOf(DamagedGroupException.class);
     }
+
+    @Test
+    void logThatEndsBeforeTheContentIsDropped() throws IOException {
+        closed(0, 9);
+        open(10, 14);
+        examine(14);
+        assertThat(indexes()).isEqualTo(range(0, 14));
+
+        examine(15);
+
+        assertThat(indexes()).isEmpty();
+    }
 }

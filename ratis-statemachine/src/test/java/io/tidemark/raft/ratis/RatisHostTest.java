@@ -14,6 +14,7 @@ import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.impl.ShortcutDivision;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -510,5 +512,27 @@ class RatisHostTest {
         Path current =
                 node.directory().resolve("groups").resolve(GROUP.toString()).resolve("current");
         assertThat(GroupFiles.RaftMeta.read(current).term()).isEqualTo(term);
+    }
+
+    @Test
+    void anErrorDoesNotEndTheUpkeep() {
+        AtomicInteger looks = new AtomicInteger();
+
+        node.disk = new Disk() {
+            @Override
+            public void sync(Path path) throws IOException {
+                Disk.REAL.sync(path);
+            }
+
+            @Override
+            public long freeBytes(FileStore files) {
+                if (looks.getAndIncrement() == 0) {
+                    throw new OutOfMemoryError("planned");
+                }
+                return 0;
+            }
+        };
+
+        Await.until(node.host()::isDiskFull, looks::get);
     }
 }

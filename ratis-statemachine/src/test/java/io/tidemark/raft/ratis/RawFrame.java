@@ -17,7 +17,7 @@ record RawFrame(int kind, long number, Bytes payload) {
 
     private static final int HELLO = 1;
     private static final int PROOF = 8;
-    private static final Bytes VERSION = Bytes.utf8("tidemark-raft 3");
+    private static final Bytes VERSION = Bytes.utf8("tidemark-raft 4");
 
     static RawFrame read(DataInputStream in) throws IOException {
         int size = in.readInt();
@@ -42,6 +42,7 @@ record RawFrame(int kind, long number, Bytes payload) {
         byte[] proofs = Arrays.copyOfRange(greeting, ClusterSecret.NONCE_BYTES, greeting.length);
         byte[] proof = TestNode.OPEN.answer(nonce, theirs, proofs).orElseThrow();
         new RawFrame(PROOF, 1, Bytes.wrap(proof)).write(out);
+        read(in); // The node's introduction.
     }
 
     /** Answers the greeting of a node that dials. */
@@ -52,5 +53,6 @@ record RawFrame(int kind, long number, Bytes payload) {
         Bytes proofs = Bytes.wrap(TestNode.OPEN.acceptingProofs(theirs, nonce));
         new RawFrame(HELLO, 1, Bytes.wrap(nonce).concat(proofs)).write(out);
         read(in); // The node's proof.
+        new RawFrame(ANSWER, 1, Bytes.EMPTY).write(out);
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A host that can be closed and opened again; its store outlives it. */
-final class TestNode implements RangeTransfer, AutoCloseable {
+final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     /** What nodes without credentials know. */
     static final ClusterSecret OPEN = ClusterSecret.of("c", List.of(ClusterSecret.Credentials.NONE));
 
@@ -33,6 +33,8 @@ final class TestNode implements RangeTransfer, AutoCloseable {
     private @Nullable RatisHost host;
     Register register = new Register();
     volatile Disk disk = Disk.REAL;
+    volatile String clusterId = "one";
+    volatile boolean isAlone;
 
     /** At most so much is free on the disk. */
     volatile long freeBytes = Long.MAX_VALUE;
@@ -92,7 +94,8 @@ final class TestNode implements RangeTransfer, AutoCloseable {
                 "127.0.0.1",
                 OPEN,
                 null,
-                List.of(RaftTables.GROUP_STATE, Register.ROWS));
+                List.of(RaftTables.GROUP_STATE, Register.ROWS),
+                this);
         Await.until(() -> opens(config), () -> "port " + port + " is in use");
         return this;
     }
@@ -171,5 +174,15 @@ final class TestNode implements RangeTransfer, AutoCloseable {
             host.close();
             host = null;
         }
+    }
+
+    @Override
+    public String clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public boolean isOnlyHolder(GroupId group) {
+        return isAlone;
     }
 }

@@ -2,7 +2,6 @@ package io.tidemark.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.transport.Transport;
@@ -14,14 +13,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,10 +36,10 @@ class TransportTest {
     private static final GroupId GROUP = new GroupId(new UUID(1, 2));
     private static final PeerId A = PeerId.parse("a~00000001");
     private static final PeerId OTHER = PeerId.parse("o~00000001");
-    private static final int HELLO = 1;
+
     private static final int TERMS = 6;
     private static final int STAND = 5;
-    private static final int PROOF = 8;
+
     private static final int REFUSAL = 17;
 
     private final Map<PeerId, TestNode> nodes = new HashMap<>();
@@ -70,22 +74,7 @@ class TransportTest {
     }
 
     private static void greet(Socket socket) throws IOException {
-        byte[] nonce = ClusterSecret.nonce();
-        send(socket, HELLO, joined("tidemark-raft 3".getBytes(StandardCharsets.UTF_8), nonce));
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        byte[] payload = new byte[in.readInt()];
-        assertThat(in.readByte()).isEqualTo((byte) HELLO);
-        in.readLong();
-        in.readFully(payload);
-        byte[] theirs = Arrays.copyOf(payload, ClusterSecret.NONCE_BYTES);
-        byte[] proofs = Arrays.copyOfRange(payload, ClusterSecret.NONCE_BYTES, payload.length);
-        send(socket, PROOF, TestNode.OPEN.answer(nonce, theirs, proofs).orElseThrow());
-    }
-
-    private static byte[] joined(byte[] first, byte[] second) {
-        byte[] joined = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, joined, first.length, second.length);
-        return joined;
+        RawFrame.greet(new DataOutputStream(socket.getOutputStream()), new DataInputStream(socket.getInputStream()));
     }
 
     @Test
@@ -172,6 +161,39 @@ class TransportTest {
             introduce(transport, OTHER, other.host().address());
             other.start(GROUP, List.of(other.peer()));
             Await.until(() -> term(transport, OTHER, GROUP) > 0, () -> "no term");
+        }
+    }
+
+    @Test
+    void aNodeOfAnotherClusterWithTheSameSecretIsNotAnswered(@TempDir Path directory) {
+        try (TestNode other = new TestNode(OTHER, directory, nodes).open()) {
+            other.clusterId = "another";
+            Transport transport = other.host().calls().transport();
+            introduce(transport, A, node.host().address());
+
+            assertThat(term(transport, A, GROUP)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void anAppendThatMeetsAClosedLogIsRefused() throws IOException {
+        Division division = Objects.requireNonNull(node.host().calls().division(GROUP));
+        AppendEntriesRequestProto append = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(division.getMemberId().getGroupId().toByteString())))
+                .addEntries(LogEntryProto.getDefaultInstance())
+                .build();
+        division.getRaftLog().close();
+
+        try (Socket socket = connect()) {
+            greet(socket);
+            send(socket, RawFrame.APPEND, append.toByteArray());
+
+            assertThat(RawFrame.read(new DataInputStream(socket.getInputStream()))
+                            .kind())
+                    .isEqualTo(REFUSAL);
         }
     }
 }

@@ -29,13 +29,7 @@ final class AppendOrder {
     <T> CompletableFuture<T> run(ByteString group, Division division, Supplier<CompletableFuture<T>> append) {
         Latest own = new Latest(division, new CompletableFuture<>());
         CompletableFuture<Void> before = endedOf(latest.put(group, own), division);
-        CompletableFuture<T> reply;
-        try {
-            reply = append.get();
-        } catch (RuntimeException | Error e) {
-            reply = CompletableFuture.failedFuture(e);
-        }
-        CompletableFuture<T> outcome = reply;
+        CompletableFuture<T> outcome = begin(append);
         // Whatever may have changed the log before this append did has begun by now.
         CompletableFuture<Void> begun = endedOf(latest.get(group), division);
         outcome.whenComplete((done, thrown) -> before.whenComplete((ended, never) -> {
@@ -54,5 +48,14 @@ final class AppendOrder {
         return append == null || append.division() != division
                 ? CompletableFuture.completedFuture(null)
                 : append.ended();
+    }
+
+    /** An append that throws, as one does that meets a closing log, has failed like any other: its leader is told. */
+    static <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> append) {
+        try {
+            return append.get();
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 }

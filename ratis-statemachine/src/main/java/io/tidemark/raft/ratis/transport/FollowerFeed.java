@@ -284,7 +284,13 @@ final class FollowerFeed extends LogAppenderBase {
                 }
             }
         } catch (Throwable e) {
-            if (isRunning()) {
+            if (isRunning()
+                    && e instanceof RaftLogIOException
+                    && getRaftLog().getStartIndex() <= getFollower().getNextIndex()) {
+                // No purge took the entry: its file is damaged. The member is opened again, and its log examined.
+                stopped = true;
+                getServer().getStateMachine().event().notifyLogFailed(e, LogEntryProto.getDefaultInstance());
+            } else if (isRunning()) {
                 LOG.error("{} starts again", this, e);
                 startAgain();
             }

@@ -12,7 +12,7 @@ enum FrameKind {
     STAND(5),
     TERMS(6),
     PULSE(7),
-    /** The last word of the {@link Greeting}. */
+    /** The dialling node's last word of the {@link Greeting}. */
     PROOF(8),
     /** {@link Entries}. */
     ENTRIES(9),

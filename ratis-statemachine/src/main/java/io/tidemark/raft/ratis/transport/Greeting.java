@@ -2,18 +2,20 @@ package io.tidemark.raft.ratis.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.ratis.proto.Introduction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * What two nodes say on a new connection before anything else is taken: the version that they speak, and the proofs of {@link
- * ClusterSecret}. Owned by the connection's event loop.
+ * What two nodes say on a new connection before anything else is taken: the version that they speak, the proofs of
+ * {@link ClusterSecret}, and their {@link Introductions}, each only to a node that has given its proof.
+ * Owned by the connection's event loop.
  */
 abstract class Greeting {
     /** In front of the dialling node's nonce. Raised when frames change, or entries that older builds can't apply come. */
-    static final String VERSION = "tidemark-raft 3";
+    static final String VERSION = "tidemark-raft 4";
 
     /** The largest size of a frame from a node that has proved nothing yet. */
     static final int BYTES_MAX = 512;
@@ -23,8 +25,25 @@ abstract class Greeting {
     /** Where this node's part is sent to. */
     final Consumer<ByteBuf> out;
 
-    private Greeting(Consumer<ByteBuf> out) {
+    final Introductions introductions;
+
+    private Greeting(Introductions introductions, Consumer<ByteBuf> out) {
+        this.introductions = introductions;
         this.out = out;
+    }
+
+    /** Takes the other node's introduction, unless it is of another cluster with the same name and secret. */
+    final void meet(Introduction theirs) throws IOException {
+        String own = introductions.to(theirs.getSender()).getClusterId();
+        if (!own.isEmpty() && !theirs.getClusterId().isEmpty() && !own.equals(theirs.getClusterId())) {
+            throw new IOException(
+                    "the other node belongs to cluster " + printable(theirs.getClusterId()) + ", this one to " + own);
+        }
+        introductions.heard(theirs);
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\P{Print}", "?");
     }
 
     /**
@@ -41,8 +60,8 @@ abstract class Greeting {
         private final byte[] nonce = ClusterSecret.nonce();
         private byte[] theirNonce = {};
 
-        Accepting(ClusterSecret secret, Consumer<ByteBuf> out) {
-            super(out);
+        Accepting(ClusterSecret secret, Introductions introductions, Consumer<ByteBuf> out) {
+            super(introductions, out);
             this.secret = secret;
         }
 
@@ -62,9 +81,16 @@ abstract class Greeting {
                 out.accept(Frames.encode(FrameKind.HELLO, joined(nonce, secret.acceptingProofs(theirNonce, nonce))));
                 return false;
             }
-            if (kind != FrameKind.PROOF || !secret.isProved(theirNonce, nonce, payload)) {
+            if (kind != FrameKind.PROOF
+                    || payload.length < ClusterSecret.PROOF_BYTES
+                    || !secret.isProved(theirNonce, nonce, Arrays.copyOf(payload, ClusterSecret.PROOF_BYTES))) {
                 throw new IOException(REFUSED);
             }
+            Introduction theirs =
+                    Introduction.parseFrom(Arrays.copyOfRange(payload, ClusterSecret.PROOF_BYTES, payload.length));
+            out.accept(Frames.encode(
+                    FrameKind.ANSWER, introductions.to(theirs.getSender()).toByteArray()));
+            meet(theirs);
             return true;
         }
     }
@@ -74,8 +100,12 @@ abstract class Greeting {
         private final ClusterSecret secret;
         private final byte[] nonce = ClusterSecret.nonce();
 
-        Dialling(ClusterSecret secret, Consumer<ByteBuf> out) {
-            super(out);
+        private final long receiver;
+        private boolean isProved;
+
+        Dialling(ClusterSecret secret, Introductions introductions, long receiver, Consumer<ByteBuf> out) {
+            super(introductions, out);
+            this.receiver = receiver;
             this.secret = secret;
         }
 
@@ -86,18 +116,23 @@ abstract class Greeting {
         @Override
         boolean take(FrameKind kind, byte[] payload) throws IOException {
             if (kind == FrameKind.REFUSAL) {
-                String theirs = new String(payload, StandardCharsets.US_ASCII).replaceAll("\\P{Print}", "?");
+                String theirs = printable(new String(payload, StandardCharsets.US_ASCII));
                 throw new IOException("the other node speaks " + theirs + ", this one " + VERSION);
             }
-            if (kind != FrameKind.HELLO || payload.length < ClusterSecret.NONCE_BYTES) {
+            if (isProved && kind == FrameKind.ANSWER) {
+                meet(Introduction.parseFrom(payload));
+                return true;
+            }
+            if (isProved || kind != FrameKind.HELLO || payload.length < ClusterSecret.NONCE_BYTES) {
                 throw new IOException("not greeted in " + VERSION);
             }
             byte[] theirNonce = Arrays.copyOf(payload, ClusterSecret.NONCE_BYTES);
             byte[] proofs = Arrays.copyOfRange(payload, ClusterSecret.NONCE_BYTES, payload.length);
+            byte[] proof = secret.answer(nonce, theirNonce, proofs).orElseThrow(() -> new IOException(REFUSED));
+            isProved = true;
             out.accept(Frames.encode(
-                    FrameKind.PROOF,
-                    secret.answer(nonce, theirNonce, proofs).orElseThrow(() -> new IOException(REFUSED))));
-            return true;
+                    FrameKind.PROOF, joined(proof, introductions.to(receiver).toByteArray())));
+            return false;
         }
     }
 

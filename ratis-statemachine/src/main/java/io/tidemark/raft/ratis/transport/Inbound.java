@@ -3,7 +3,6 @@ package io.tidemark.raft.ratis.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
@@ -99,12 +98,12 @@ final class Inbound extends FrameReader {
     private final Desk desk;
     private final Map<UUID, Appends> appending = new HashMap<>();
 
-    Inbound(Channel channel, Desk desk, ClusterSecret secret) {
-        this(new Outlet(channel), desk, secret);
+    Inbound(Channel channel, Desk desk, TransportConfig config) {
+        this(new Outlet(channel), desk, config);
     }
 
-    private Inbound(Outlet outlet, Desk desk, ClusterSecret secret) {
-        super(new Greeting.Accepting(secret, outlet::write));
+    private Inbound(Outlet outlet, Desk desk, TransportConfig config) {
+        super(new Greeting.Accepting(config.secret(), config.introductions(), outlet::write));
         this.outlet = outlet;
         this.desk = desk;
     }
@@ -149,10 +148,12 @@ final class Inbound extends FrameReader {
         if (!desk.votes().mayTakeOver()) {
             throw new IOException("the disk of " + desk.self() + " is full, too");
         }
+        desk.votes().checkMayVote(group(request.getServerRequest()));
         return desk.server().startLeaderElection(request);
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        desk.votes().checkMayVote(group(request.getServerRequest()));
         RequestVoteReplyProto reply = desk.server().requestVote(request);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             desk.votes().keep(group(request.getServerRequest()));
@@ -172,13 +173,14 @@ final class Inbound extends FrameReader {
             refuse(number, NOT_OPEN);
             return;
         }
+        division.heardCommit(entries.commitIndex());
         boolean isKnownLeader = isKnownLeader(entries.term(), entries.leader(), division);
         inOrder(
                 entries.group(),
                 entries.entries().size(),
                 bytes,
                 isKnownLeader,
-                () -> append(entries, division)
+                () -> AppendOrder.begin(() -> append(entries, division))
                         .handle((answer, thrown) -> () -> answerEntries(number, entries, division, answer, thrown)));
     }
 
@@ -228,7 +230,11 @@ final class Inbound extends FrameReader {
             refuse(number, NOT_OPEN);
             return;
         }
-        if (request.getEntriesCount() == 0 && heartbeat(number, request, division)) {
+        ((ShortcutDivision) division).heardCommit(request.getLeaderCommit());
+        // A vote is synced inside the monitor that a heartbeat takes; the member knows no leader by then.
+        if (request.getEntriesCount() == 0
+                && isKnownLeader(request, division)
+                && heartbeat(number, request, division)) {
             return;
         }
         UUID group = division.getMemberId().getGroupId().getUuid();
@@ -237,7 +243,7 @@ final class Inbound extends FrameReader {
                 request.getEntriesCount(),
                 bytes,
                 isKnownLeader(request, division),
-                () -> appendInOrder(request, division)
+                () -> AppendOrder.begin(() -> appendInOrder(request, division))
                         .handle((reply, thrown) -> () -> answerAppend(number, division, reply, thrown)));
     }
 
@@ -442,7 +448,7 @@ final class Inbound extends FrameReader {
         return desk.isOpen().test(group(envelope)) ? null : NOT_OPEN;
     }
 
-    private static GroupId group(RaftRpcRequestProto envelope) {
+    static GroupId group(RaftRpcRequestProto envelope) {
         return new GroupId(
                 RaftGroupId.valueOf(envelope.getRaftGroupId().getId()).getUuid());
     }

@@ -371,7 +371,13 @@ final class PeerLink {
         private final Greeting.Dialling greeting;
 
         Inlet(Outlet opened) {
-            this(opened, new Greeting.Dialling(config.secret(), opened::write));
+            this(
+                    opened,
+                    new Greeting.Dialling(
+                            config.secret(),
+                            config.introductions(),
+                            Introductions.digest(peer.toString()),
+                            opened::write));
         }
 
         private Inlet(Outlet opened, Greeting.Dialling greeting) {

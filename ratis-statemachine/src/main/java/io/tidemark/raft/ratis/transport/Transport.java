@@ -111,7 +111,7 @@ public final class Transport implements RaftServerRpc {
                     @Override
                     protected void initChannel(Channel channel) {
                         config.encrypt(channel, false);
-                        channel.pipeline().addLast(new Inbound(channel, desk, config.secret()));
+                        channel.pipeline().addLast(new Inbound(channel, desk, config));
                     }
                 })
                 .bind(config.host(), config.port())
@@ -189,11 +189,15 @@ public final class Transport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        if (!request.getPreVote()) { // The candidate has voted for itself.
-            ByteString group = request.getServerRequest().getRaftGroupId().getId();
-            config.votes().keep(new GroupId(RaftGroupId.valueOf(group).getUuid()));
+        GroupId group = Inbound.group(request.getServerRequest());
+        config.votes().checkMayVote(group);
+        if (!request.getPreVote()) {
+            config.votes().keep(group); // The candidate has voted for itself.
         }
-        return call(FrameKind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        RequestVoteReplyProto reply =
+                call(FrameKind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        config.votes().checkMayVote(group); // The voter's greeting may have been the first news of it.
+        return reply;
     }
 
     @Override

@@ -30,7 +30,8 @@ public record TransportConfig(
         @Nullable SSLContext tls,
         Predicate<GroupId> isOpen,
         Executor aside,
-        VoteKeeper votes) {
+        VoteKeeper votes,
+        Introductions introductions) {
     private static final String KEY = "io.tidemark.raft.transport";
 
     /** Puts TLS in front of a new connection's handlers, where it is wanted; both nodes show a certificate. */

@@ -14,4 +14,7 @@ public interface VoteKeeper {
     default boolean mayTakeOver() {
         return true;
     }
+
+    /** Throws where the group's member may lack what it has acknowledged: it neither votes nor stands then. */
+    default void checkMayVote(GroupId group) throws IOException {}
 }

@@ -7,6 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -55,6 +58,9 @@ public final class ShortcutDivision extends RaftServerImpl {
         /** The entry is committed. One at a time, in their order, on one thread. */
         void apply(LogEntryProto entry);
 
+        /** Like {@link #apply}, for an entry that names the members. */
+        void applyMembers(LogEntryProto entry);
+
         /** What was proposed here and isn't applied yet may never be. Called more than once. */
         void notLeading();
 
@@ -74,6 +80,8 @@ public final class ShortcutDivision extends RaftServerImpl {
 
     private final Machine machine;
     private final SnapshotInstallationHandler installation;
+    private final Object installNotices = new Object();
+    private final AtomicLong leaderCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private volatile @Nullable Voters voters;
 
     private ShortcutDivision(RaftGroup group, Machine machine, RaftServerProxy server) throws IOException {
@@ -333,6 +341,9 @@ public final class ShortcutDivision extends RaftServerImpl {
     @Override
     @SuppressWarnings("NullAway") // For Ratis, null is an entry that is applied already.
     CompletableFuture<Message> applyLogToStateMachine(LogEntryProto entry) throws RaftLogIOException {
+        if (entry.hasConfigurationEntry()) {
+            machine.applyMembers(entry);
+        }
         if (!entry.hasStateMachineLogEntry()) {
             return super.applyLogToStateMachine(entry);
         }
@@ -436,5 +447,23 @@ public final class ShortcutDivision extends RaftServerImpl {
     /** Puts off the member's election as a heartbeat of its leader does. Nothing happens where it doesn't follow. */
     public void heardLeader() {
         getRole().getFollowerState().ifPresent(state -> state.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE));
+    }
+
+    /** A leader says that it has committed up to this entry, which this member may lack. */
+    public void heardCommit(long index) {
+        leaderCommit.accumulateAndGet(index, Math::max);
+    }
+
+    /** The last entry that a leader has called committed since this division was opened; -1 for none. */
+    public long leaderCommit() {
+        return leaderCommit.get();
+    }
+
+    /** One at a time: a leader repeats its notice over a new connection, and Ratis writes the same file for each. */
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        synchronized (installNotices) {
+            return super.installSnapshot(request);
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.ratis.proto.Introduction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameReaderTest {
+    private static final Introductions NAMELESS = receiver -> Introduction.getDefaultInstance();
+
     private final List<String> frames = new ArrayList<>();
 
     private final ClusterSecret secret =
@@ -26,7 +29,7 @@ class FrameReaderTest {
     private final List<ByteBuf> said = new ArrayList<>();
 
     private final EmbeddedChannel channel =
-            new EmbeddedChannel(new FrameReader(new Greeting.Accepting(secret, said::add)) {
+            new EmbeddedChannel(new FrameReader(new Greeting.Accepting(secret, NAMELESS, said::add)) {
                 @Override
                 void frame(FrameKind kind, long number, byte[] payload) throws IOException {
                     frames.add(kind + " " + number + " " + new String(payload, StandardCharsets.UTF_8));
@@ -43,7 +46,7 @@ class FrameReaderTest {
     /** Says what a node with this secret says on a new connection. */
     private void greet(ClusterSecret theirs) throws IOException {
         List<ByteBuf> out = new ArrayList<>();
-        Greeting.Dialling node = new Greeting.Dialling(theirs, out::add);
+        Greeting.Dialling node = new Greeting.Dialling(theirs, NAMELESS, 0, out::add);
         node.begin();
         channel.writeInbound(out.remove(0));
         node.take(FrameKind.HELLO, payload(said.remove(0)));
@@ -80,9 +83,9 @@ class FrameReaderTest {
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 2000; i++) {
             List<ByteBuf> out = new ArrayList<>();
-            new Greeting.Dialling(secret, out::add).begin();
+            new Greeting.Dialling(secret, NAMELESS, 0, out::add).begin();
             byte[] hello = damaged(payload(out.remove(0)), random);
-            Greeting accepting = new Greeting.Accepting(secret, ByteBuf::release);
+            Greeting accepting = new Greeting.Accepting(secret, NAMELESS, ByteBuf::release);
             try {
                 accepting.take(FrameKind.HELLO, hello);
                 assertThat(hello).hasSize(Greeting.VERSION.length() + ClusterSecret.NONCE_BYTES);
@@ -116,7 +119,7 @@ class FrameReaderTest {
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(payload(said.get(0))).asString(StandardCharsets.UTF_8).isEqualTo(Greeting.VERSION);
-        assertThatThrownBy(() -> new Greeting.Dialling(secret, said::add)
+        assertThatThrownBy(() -> new Greeting.Dialling(secret, NAMELESS, 0, said::add)
                         .take(FrameKind.REFUSAL, "tidemark-raft 9".getBytes(StandardCharsets.UTF_8)))
                 .hasMessageContainingAll("tidemark-raft 9", Greeting.VERSION);
     }
@@ -131,7 +134,7 @@ class FrameReaderTest {
     @Test
     void aMadeUpProofClosesTheConnection() {
         List<ByteBuf> out = new ArrayList<>();
-        new Greeting.Dialling(secret, out::add).begin();
+        new Greeting.Dialling(secret, NAMELESS, 0, out::add).begin();
         channel.writeInbound(out.get(0));
         channel.writeInbound(Frames.encode(FrameKind.PROOF, new byte[ClusterSecret.PROOF_BYTES]));
 

@@ -10,6 +10,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.proto.Introduction;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Test;
 
 /** A link to a socket that only listens. */
 class PeerLinkTest {
+    private static final Introductions NAMELESS = receiver -> Introduction.getDefaultInstance();
+
     private static final long PATIENCE_SECONDS = 60;
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -56,7 +59,7 @@ class PeerLinkTest {
 
     private PeerLink link(String address) {
         TransportConfig config = new TransportConfig(
-                new PeerId("a", "00000001"), "127.0.0.1", 0, secret, null, group -> true, aside, group -> {});
+                new PeerId("a", "00000001"), "127.0.0.1", 0, secret, null, group -> true, aside, group -> {}, NAMELESS);
         Bootstrap bootstrap = new Bootstrap().channel(NioSocketChannel.class).disableResolver();
         return new PeerLink(RaftPeerId.valueOf("b~00000001"), address, loop, bootstrap, config);
     }
@@ -65,7 +68,7 @@ class PeerLinkTest {
     private DataInputStream greet(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         OutputStream out = socket.getOutputStream();
-        Greeting.Accepting node = new Greeting.Accepting(secret, frame -> {
+        Greeting.Accepting node = new Greeting.Accepting(secret, NAMELESS, frame -> {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes).release();
             try {

@@ -1,0 +1,25 @@
+package io.tidemark.raft.ratis;
+
+import io.tidemark.raft.GroupId;
+
+/** What a host is told of the cluster around its groups. Any thread. */
+public interface ClusterFacts {
+    /** Of a host that is told nothing. */
+    ClusterFacts NONE = new ClusterFacts() {
+        @Override
+        public String clusterId() {
+            return "";
+        }
+
+        @Override
+        public boolean isOnlyHolder(GroupId group) {
+            return false;
+        }
+    };
+
+    /** The cluster's id; empty while the node belongs to none. */
+    String clusterId();
+
+    /** Whether it is certain that no other node has a member of the group. */
+    boolean isOnlyHolder(GroupId group);
+}

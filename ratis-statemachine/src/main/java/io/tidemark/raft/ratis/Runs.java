@@ -1,0 +1,169 @@
+package io.tidemark.raft.ratis;
+
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.proto.Introduction;
+import io.tidemark.raft.ratis.transport.Introductions;
+import io.tidemark.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out that this node's directory is an older copy, which lacks what the node has acknowledged since. Each start draws a
+ * number and keeps it in the file {@code runs}; nodes remember each other's last numbers, and say them on each new connection,
+ * before any vote. A node that hears of a run of its own which its directory doesn't know is outdated, and the file of that
+ * name says so until it has caught up. Any thread.
+ */
+public final class Runs implements Introductions {
+    private static final Logger LOG = LoggerFactory.getLogger(Runs.class);
+    private static final Pattern LINE = Pattern.compile("([0-9a-f]{16}) ([0-9a-f]{16})");
+
+    /** Runs of each other node. More than one, because an older copy may end before it has noted what it was told. */
+    private static final int REMEMBERED = 16;
+
+    private final Path file;
+    private final Path mark;
+    private final long self;
+    private final Supplier<String> clusterId;
+    private final Executor slow;
+    private final long run;
+
+    /** Held while the files are written; taken before this object's monitor, which event loops need. */
+    private final Object writing = new Object();
+
+    /** By the node's digest, oldest first; guarded by this. */
+    private final Map<Long, List<Long>> known = new HashMap<>();
+
+    private final AtomicBoolean isChanged = new AtomicBoolean();
+    private volatile boolean isOutdated;
+
+    Runs(Path directory, PeerId self, Supplier<String> clusterId, Executor slow) throws IOException {
+        this.self = Introductions.digest(self.toString());
+        this.clusterId = clusterId;
+        this.slow = slow;
+        file = directory.resolve("runs");
+        mark = directory.resolve("outdated");
+        // A damaged line is a run that is forgotten: at worst the node takes itself for outdated.
+        Matcher line = LINE.matcher(Files.exists(file) ? GroupFiles.text(file) : "");
+        while (line.find()) {
+            of(Long.parseUnsignedLong(line.group(1), 16)).add(Long.parseUnsignedLong(line.group(2), 16));
+        }
+        if (Files.exists(mark)) {
+            outdated();
+        }
+        long drawn = new SecureRandom().nextLong();
+        of(this.self).add(drawn);
+        run = save() ? drawn : 0;
+    }
+
+    /** Whether the directory is known to be an older copy, and hasn't {@link #caughtUp}. */
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
+    /** Each member that this node should have holds what its group has committed. */
+    public synchronized void caughtUp() {
+        LOG.info("the older copy of this node's directory has caught up");
+        isOutdated = false;
+        saveSoon();
+    }
+
+    @Override
+    public synchronized Introduction to(long receiver) {
+        return Introduction.newBuilder()
+                .setClusterId(clusterId.get())
+                .setSender(self)
+                .setRun(run)
+                .setReceiver(receiver)
+                .addAllReceiverRuns(receiver == self ? List.of() : known.getOrDefault(receiver, List.of()))
+                .build();
+    }
+
+    @Override
+    public synchronized void heard(Introduction theirs) {
+        List<Long> own = of(self);
+        List<Long> missed = theirs.getReceiverRunsList().stream()
+                .filter(met -> !own.contains(met))
+                .toList();
+        if (theirs.getReceiver() == self && !missed.isEmpty()) {
+            outdated();
+            own.addAll(missed);
+            saveSoon();
+        }
+        List<Long> others = of(theirs.getSender());
+        if (theirs.getSender() != self && theirs.getRun() != 0 && !others.contains(theirs.getRun())) {
+            others.add(theirs.getRun());
+            others.subList(0, Math.max(0, others.size() - REMEMBERED)).clear();
+            saveSoon();
+        }
+    }
+
+    private List<Long> of(long node) {
+        return known.computeIfAbsent(node, first -> new ArrayList<>());
+    }
+
+    private void outdated() {
+        isOutdated = true;
+        LOG.error(
+                "this node runs on an older copy of its directory, and has no vote until it has caught up: start all"
+                        + " other nodes. If they are older copies or lost, stop this node, delete {} and start it: what"
+                        + " was acknowledged since the copy may be lost then",
+                mark);
+    }
+
+    /** Writes what isn't written yet, and waits for a write that is under way. */
+    void flush() {
+        synchronized (writing) {
+            if (isChanged.getAndSet(false)) {
+                save();
+            }
+        }
+    }
+
+    private void saveSoon() {
+        isChanged.set(true);
+        try {
+            slow.execute(this::flush);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("closing, a run isn't noted");
+        }
+    }
+
+    /** False where the disk takes nothing: a node with a full one has to start all the same. */
+    private boolean save() {
+        synchronized (writing) {
+            String text = text(); // First: a run that was missed is written only behind the mark.
+            try {
+                if (isOutdated) {
+                    DurableFiles.write(mark, "");
+                } else {
+                    Files.deleteIfExists(mark);
+                }
+                DurableFiles.write(file, text);
+                return true;
+            } catch (IOException e) {
+                LOG.warn("only this process knows of a node's start file={} cause={}", file, e.toString());
+                return false;
+            }
+        }
+    }
+
+    private synchronized String text() {
+        StringBuilder text = new StringBuilder();
+        known.forEach((node, runs) -> runs.forEach(one -> text.append(String.format("%016x %016x\n", node, one))));
+        return text.toString();
+    }
+}

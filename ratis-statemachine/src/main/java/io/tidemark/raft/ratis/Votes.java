@@ -1,0 +1,37 @@
+package io.tidemark.raft.ratis;
+
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.transport.VoteKeeper;
+import java.io.IOException;
+import java.util.Map;
+
+/**
+ * What this node's disk permits in elections. Any thread.
+ *
+ * @param groups the members that run on this node; only read here
+ */
+record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk disk, DiskReserve reserve, Runs runs)
+        implements VoteKeeper {
+    @Override
+    public void keep(GroupId group) throws IOException {
+        disk.sync(files.log(group));
+    }
+
+    @Override
+    public boolean mayTakeOver() {
+        return !reserve.isFull();
+    }
+
+    @Override
+    public void checkMayVote(GroupId id) throws IOException {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        if (runs.isOutdated() && group != null && !group.hasCaughtUp() && !needsAllVoters(group)) {
+            throw new IOException("an older copy of a directory has no vote before it has caught up");
+        }
+    }
+
+    /** Of two voters, the other one holds all that was committed, and nobody is elected without it. */
+    private static boolean needsAllVoters(RatisGroup<?, ?, ?> group) {
+        return group.voters().stream().allMatch(voters -> voters.size() <= 2);
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.raft.Leadership;
+import io.tidemark.raft.PeerId;
+import org.junit.jupiter.api.Test;
+
+class BacklogTest {
+    private static final Leadership FOLLOWING = new Leadership(Leadership.Role.FOLLOWER, 2, PeerId.parse("a~00000001"));
+
+    private final Backlog backlog = new Backlog();
+
+    private boolean isCleared(long index, long term, long leaderCommit) {
+        return backlog.isCleared(FOLLOWING, new Applied(index, term, 0, 1), leaderCommit);
+    }
+
+    @Test
+    void itTakesTheWordOfALeaderThatHasCommittedInItsTerm() {
+        assertThat(isCleared(5, 2, -1)).isFalse();
+        assertThat(isCleared(5, 1, 5)).isFalse();
+        assertThat(isCleared(5, 2, 6)).isFalse();
+        assertThat(isCleared(6, 2, 6)).isTrue();
+    }
+
+    @Test
+    void loadNeitherKeepsAFollowerBehindNorSetsItBack() {
+        backlog.tick(100);
+
+        assertThat(isCleared(100, 2, 150)).isTrue();
+        backlog.tick(900);
+        assertThat(isCleared(101, 2, 900)).isTrue();
+        backlog.failed();
+        assertThat(isCleared(101, 2, 900)).isFalse();
+    }
+}

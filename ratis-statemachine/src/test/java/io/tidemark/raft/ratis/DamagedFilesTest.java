@@ -1,0 +1,263 @@
+package io.tidemark.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.raft.DamagedGroupException;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Peer;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.RaftTables;
+import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.WriteBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** What becomes of a member whose files beside the store are damaged, lost or old. */
+@Execution(ExecutionMode.CONCURRENT)
+class DamagedFilesTest {
+    private static final GroupId GROUP = new GroupId(new UUID(5, 6));
+
+    @TempDir
+    private Path directory;
+
+    private final Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
+
+    @AfterEach
+    void close() {
+        nodes.values().forEach(TestNode::close);
+    }
+
+    private TestNode node(int number) {
+        return new TestNode(new PeerId("n" + number, "0000000" + number), directory, nodes).open();
+    }
+
+    private TestNode alone() {
+        TestNode node = node(1);
+        node.start(GROUP, List.of(node.peer()));
+        put();
+        return node;
+    }
+
+    private List<TestNode> three() {
+        List<TestNode> all = List.of(node(1), node(2), node(3));
+        all.forEach(node -> node.start(GROUP, all.stream().map(TestNode::peer).toList()));
+        long count = put();
+        all.forEach(node -> awaitCount(node, count));
+        return all;
+    }
+
+    private TestNode leader() {
+        return Await.available(
+                () -> nodes.values().stream()
+                        .filter(node -> node.leads(GROUP))
+                        .findFirst()
+                        .orElseThrow(GroupStateMachine::stopped),
+                () -> "no leader");
+    }
+
+    private long put() {
+        return Await.available(
+                () -> Await.result(leader().group(GROUP).propose(Register.Put.of("m"))), () -> "not stored");
+    }
+
+    private static void awaitCount(TestNode node, long count) {
+        Await.until(() -> node.count(GROUP) >= count, node.group(GROUP)::status);
+    }
+
+    private static Path log(TestNode node) {
+        return node.directory().resolve("groups/" + GROUP + "/current");
+    }
+
+    private static void stopAndPurge(TestNode node) throws IOException {
+        Await.result(node.host().stop(GROUP));
+        for (SegmentFile segment : SegmentFile.list(log(node))) {
+            Files.delete(segment.path());
+        }
+    }
+
+    @Test
+    void aFounderKnowsLaterMembersWhateverBecomesOfTheirFile() throws IOException {
+        TestNode first = alone();
+        Path file = log(first).resolve(StoredMembers.FILE);
+        byte[] stale = Files.readAllBytes(file);
+        TestNode second = node(2);
+        second.start(GROUP, List.of());
+        Await.result(first.host().changeMembers(GROUP, List.of(first.peer()), List.of(first.peer(), second.peer())));
+        awaitCount(first, put());
+        second.close();
+
+        for (byte[] bytes : List.of(stale, new byte[] {-1}, new byte[0])) {
+            stopAndPurge(first);
+            Files.delete(file);
+            if (bytes.length > 0) {
+                Files.write(file, bytes);
+            }
+
+            assertThat(first.start(GROUP, List.of(first.peer())).status().members())
+                    .hasSize(2);
+        }
+    }
+
+    @Test
+    void contentOfAnOlderFormatWithoutItsMembersRunsOnlyWhereNobodyElseHasIt() throws IOException {
+        TestNode node = alone();
+        stopAndPurge(node);
+        Files.delete(log(node).resolve(StoredMembers.FILE));
+        GroupStore content = node.store().open(GROUP.toString());
+        WriteBatch batch = content.batch();
+        batch.delete(RaftTables.GROUP_STATE, StoredMembers.KEY);
+        content.write(batch);
+
+        assertThatThrownBy(() -> node.start(GROUP, List.of(node.peer()))).isInstanceOf(DamagedGroupException.class);
+
+        node.isAlone = true;
+        node.start(GROUP, List.of(node.peer()));
+        assertThat(put()).isGreaterThan(1);
+    }
+
+    @Test
+    void shortenedNotesDoNotKeepAMemberWithALogOut() throws IOException {
+        TestNode node = alone();
+        node.close();
+        node.store().crash();
+        Files.writeString(node.directory().resolve("notes/" + GROUP), "n1~000");
+        Files.writeString(node.directory().resolve("port"), "");
+
+        node.open().start(GROUP, List.of());
+
+        assertThat(put()).isGreaterThan(1);
+    }
+
+    @Test
+    void noPartOfANotePassesForTheWhole() {
+        List<Peer> founders = Stream.of("a~00000001", "b~00000002")
+                .map(id -> new Peer(PeerId.parse(id), "host:1", Peer.Kind.VOTER))
+                .toList();
+        String note = FoundersNote.text(founders);
+
+        assertThat(FoundersNote.parse(note)).contains(founders);
+        assertThat(FoundersNote.parse("a~00000001 host:1 VOTER\nb~00000002 host:1 VOTER\n"))
+                .as("of an older format")
+                .contains(founders);
+        for (int length = 0; length < note.length(); length++) {
+            assertThat(FoundersNote.parse(note.substring(0, length))).isEmpty();
+        }
+    }
+
+    @Test
+    void aSyncThatFailsAtTheStartIsAFailureAndTheLogIsDistrusted() {
+        TestNode node = alone();
+        Await.result(node.host().stop(GROUP));
+        node.disk = path -> {
+            throw new IOException("planned");
+        };
+
+        assertThatThrownBy(() -> node.start(GROUP, List.of())).hasMessageContaining("planned");
+
+        assertThat(log(node).resolveSibling("distrusted")).exists();
+        assertThat(node.host().hasFailed(GROUP)).isTrue();
+        node.disk = Disk.REAL;
+        node.start(GROUP, List.of());
+        assertThat(node.host().hasFailed(GROUP)).isFalse();
+    }
+
+    @Test
+    void aLogThatFailsBehindTheStoreIsWrittenAgain() {
+        TestNode node = alone();
+        Set<String> synced = ConcurrentHashMap.newKeySet();
+        node.disk = path -> synced.add(path.getFileName().toString());
+        RatisGroup<?, ?, ?> group = (RatisGroup<?, ?, ?>) node.group(GROUP);
+
+        group.failed(new IllegalStateException("planned"));
+        group.failed(new IOException("planned"));
+
+        Await.until(() -> synced.contains("rewritten.tmp"), () -> synced);
+    }
+
+    @Test
+    void aMemberThatRatisClosesHasFailedUntilItRunsAgain() {
+        TestNode node = alone();
+        node.register.opens = false;
+
+        Objects.requireNonNull(node.host().calls().division(GROUP)).close();
+
+        Await.until(() -> node.register.failure != null, () -> "no attempt to open it");
+        assertThat(node.host().hasFailed(GROUP)).isTrue();
+        node.register.opens = true;
+        Await.until(() -> !node.host().hasFailed(GROUP), node.group(GROUP)::leadership);
+        assertThat(put()).isGreaterThan(1);
+    }
+
+    @Test
+    void aFollowerCatchesUpAlthoughWhatWasKeptForItIsDamaged() throws IOException {
+        List<TestNode> all = three();
+        List<TestNode> others = all.subList(0, 2);
+        all.get(2).close();
+        put();
+        // Each term has a segment, and a log that is opened keeps only its last two in memory.
+        for (int term = 0; term < 3; term++) {
+            others.forEach(node -> Await.result(node.host().stop(GROUP)));
+            others.forEach(node -> node.start(GROUP, List.of()));
+            long count = put();
+            others.forEach(node -> awaitCount(node, count));
+        }
+        for (TestNode node : others) {
+            for (SegmentFile segment : SegmentFile.list(log(node))) {
+                if (!segment.isOpen()) {
+                    Files.writeString(segment.path(), "RaftLog1");
+                }
+            }
+        }
+
+        all.get(2).open().start(GROUP, List.of());
+
+        awaitCount(all.get(2), 5);
+    }
+
+    @Test
+    void anOlderCopyOfADirectoryHasNoVoteUntilItHasCaughtUp() throws IOException {
+        List<TestNode> all = three();
+        TestNode leader = leader();
+        List<TestNode> others = all.stream().filter(node -> node != leader).toList();
+        TestNode copy = others.get(0);
+        TestNode witness = others.get(1);
+        Await.until(
+                () -> {
+                    CompletableFuture<Long> term = new CompletableFuture<>();
+                    witness.host().calls().transport().askTerm(copy.id(), GROUP, term::complete);
+                    return Await.result(term) >= 0;
+                },
+                () -> "they have not met");
+        all.forEach(TestNode::close);
+        Files.writeString(copy.directory().resolve("runs"), "");
+
+        others.forEach(node -> node.open().start(GROUP, List.of()));
+
+        Await.until(copy.host().runs()::isOutdated, () -> "not noticed");
+        copy.close();
+        copy.open().start(GROUP, List.of());
+        Await.never(Duration.ofMillis(1500), () -> copy.leads(GROUP) || witness.leads(GROUP), () -> "elected");
+        assertThat(witness.host().runs().isOutdated()).isFalse();
+        assertThat(copy.host().hasCaughtUp(GROUP)).isFalse();
+        leader.open().start(GROUP, List.of());
+        Await.until(() -> copy.host().hasCaughtUp(GROUP), copy.group(GROUP)::status);
+        leader().close();
+        assertThat(put()).isGreaterThan(1);
+    }
+}

@@ -1,0 +1,61 @@
+package io.tidemark.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.raft.Group;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Peer;
+import io.tidemark.raft.PeerId;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.leader.LogAppender;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FeedRestartTest {
+    private static final GroupId GROUP = new GroupId(new UUID(7, 8));
+
+    /** Ratis' own restart puts another feed in its place, whose follower can't depose the leader with a higher term. */
+    @Test
+    void aFeedThatStartsAgainKeepsItsPlaceAndGoesOn(@TempDir Path directory) throws ReflectiveOperationException {
+        Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
+        try (TestNode first = new TestNode(PeerId.parse("a~00000001"), directory, nodes).open();
+                TestNode second = new TestNode(PeerId.parse("b~00000002"), directory, nodes).open()) {
+            // With a listener, no busy machine costs the leader its term.
+            List<Peer> founders =
+                    List.of(first.peer(), new Peer(second.id(), second.peer().address(), Peer.Kind.LISTENER));
+            second.start(GROUP, founders);
+            first.start(GROUP, founders);
+            put(first, second);
+            Object role = call(Objects.requireNonNull(first.host().calls().division(GROUP)), "getRole");
+            LogAppender feed = (LogAppender) ((Stream<?>) call(call(role, "getLeaderStateNonNull"), "getLogAppenders"))
+                    .findFirst()
+                    .orElseThrow();
+
+            call(feed, "startAgain");
+
+            put(first, second);
+            assertThat(feed.isRunning()).isTrue();
+        }
+    }
+
+    private static void put(TestNode leader, TestNode other) {
+        Group<Register.Put, Long> group = leader.group(GROUP);
+        long count = Await.available(() -> Await.result(group.propose(Register.Put.of("m"))), group::status);
+        Await.until(() -> other.count(GROUP) == count, group::status);
+    }
+
+    private static Object call(Object target, String name) throws ReflectiveOperationException {
+        Class<?> type = target instanceof ShortcutDivision ? ShortcutDivision.class.getSuperclass() : target.getClass();
+        Method method = type.getDeclaredMethod(name);
+        method.setAccessible(true);
+        return method.invoke(target);
+    }
+}
