@@ -5,6 +5,7 @@ import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.leader.NodeLoads;
 import io.tidemark.meta.leader.Placement;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.leader.Reservations;
@@ -120,8 +121,7 @@ final class CommandIntake {
                 .orElse(null);
         boolean needsGroup = joins == null
                 && image().stream(create.account(), create.config().name()).isEmpty();
-        Optional<Rejected> full =
-                needsGroup ? SharedGroups.refuseAnother(image(), peers.get(), policy) : Optional.empty();
+        Optional<Rejected> full = needsGroup ? refuseLoad(peers.get(), peers.get(), 1) : Optional.empty();
         if (full.isPresent()) {
             return refusal(full.get());
         }
@@ -183,7 +183,10 @@ final class CommandIntake {
         boolean needsGroup = apart != null
                 && image().streams().in(stream.group()).size() > 1
                 && !Set.copyOf(peers).equals(Set.copyOf(stream.peers()));
-        Optional<Rejected> full = needsGroup ? SharedGroups.refuseAnother(image(), peers, policy) : Optional.empty();
+        List<PeerId> newcomers =
+                peers.stream().filter(peer -> !stream.peers().contains(peer)).toList();
+        Optional<Rejected> full =
+                refuseLoad(needsGroup ? peers : newcomers, newcomers, Placement.moving(image(), stream, wish));
         if (full.isPresent()) {
             return refusal(full.get());
         }
@@ -191,6 +194,12 @@ final class CommandIntake {
                 place.id(), place.config(), peers, stream.replicas().revision(), wish, apart);
         return proposed(member, command instanceof MetaCommand.Once once ? once.with(complete) : complete)
                 .thenCompose(response -> isOvertaken(response) ? stillMoving() : now(response));
+    }
+
+    /** Why a node can't carry what it would get: one more group, or so many more streams. */
+    private Optional<Rejected> refuseLoad(List<PeerId> gettingGroup, List<PeerId> gettingStreams, int streams) {
+        NodeLoads loads = new NodeLoads(image());
+        return loads.refuseStreams(gettingStreams, streams).or(() -> loads.refuseGroup(gettingGroup));
     }
 
     private static boolean isDone(Group<MetaCommand, MetaReply> member, MetaCommand.Once command) {

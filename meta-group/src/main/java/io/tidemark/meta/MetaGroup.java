@@ -52,6 +52,7 @@ public final class MetaGroup {
     private final MetaClient client;
     private final PlacementPolicy policy;
     private final ImageFeed feed;
+    private final HandOvers handOvers;
     private final CommandIntake intake;
     private final ChangeArrival arrival;
     private final List<Runnable> leadershipWatchers = new ArrayList<>();
@@ -76,6 +77,7 @@ public final class MetaGroup {
         this.thread = thread;
         this.client = new MetaChanges(this, random);
         this.policy = policy;
+        this.handOvers = new HandOvers(host::transferLeadership, thread);
         this.feed = new ImageFeed(thread);
         Gathering gathering = new Gathering(thread);
         this.intake = new CommandIntake(host::self, link, random, mode, policy, feed::image, gathering);
@@ -218,7 +220,7 @@ public final class MetaGroup {
             return arrival.awaitRevision(await.revision());
         }
         if (request instanceof MetaRequest.StepDown stepDown) {
-            return StepDowns.answer(host, image(), stepDown).exceptionally(MetaGroup::refusal);
+            return StepDowns.answer(host, handOvers, image(), stepDown).exceptionally(MetaGroup::refusal);
         }
         Group<MetaCommand, MetaReply> member = group;
         if (member == null) {
@@ -249,6 +251,10 @@ public final class MetaGroup {
     /** The exception's refusal; null where it is another kind of failure. */
     static @Nullable UnavailableException unavailable(Throwable failure) {
         return UnavailableException.causeOf(failure) instanceof UnavailableException unavailable ? unavailable : null;
+    }
+
+    public HandOvers handOvers() {
+        return handOvers;
     }
 
     public PlacementPolicy policy() {

@@ -91,9 +91,22 @@ public record MetaImage(
             String clientAddress,
             int featureLevel,
             StoreLimits limits,
-            List<String> tags) {
+            List<String> tags,
+            Capacity capacity) {
         public NodeEntry {
             tags = List.copyOf(tags);
+        }
+
+        /** A node that hasn't said what it can carry. */
+        public NodeEntry(
+                String name,
+                Peer raft,
+                String routeAddress,
+                String clientAddress,
+                int featureLevel,
+                StoreLimits limits,
+                List<String> tags) {
+            this(name, raft, routeAddress, clientAddress, featureLevel, limits, tags, Capacity.UNKNOWN);
         }
 
         /** Whether it has all of these tags, and none of those with {@code !} in front, in whatever letters. */
@@ -116,7 +129,8 @@ public record MetaImage(
                     clientAddress,
                     featureLevel,
                     limits,
-                    tags);
+                    tags,
+                    capacity);
         }
     }
 

@@ -17,7 +17,8 @@ final class StepDowns {
     private StepDowns() {}
 
     /** Called on the node that is believed to lead the group. */
-    static CompletableFuture<MetaResponse> answer(GroupHost host, MetaImage image, MetaRequest.StepDown request) {
+    static CompletableFuture<MetaResponse> answer(
+            GroupHost host, HandOvers handOvers, MetaImage image, MetaRequest.StepDown request) {
         GroupStatus status = host.find(request.group()).map(Group::status).orElse(null);
         if (status == null || !status.leadership().isLeader()) {
             return CompletableFuture.completedFuture(
@@ -29,7 +30,7 @@ final class StepDowns {
         CompletableFuture<MetaReply> reply = successor == null
                 ? CompletableFuture.completedFuture(new MetaReply.Refused(
                         JetStreamApiError.NO_SUITABLE_PEERS.with(whyNone(status, host.self(), wanted.preferred()))))
-                : host.transferLeadership(request.group(), successor).thenApply(done -> new MetaReply.Done(0));
+                : handOvers.begin(request.group(), successor).thenApply(done -> new MetaReply.Done(0));
         return reply.thenApply(MetaResponse.Replied::new);
     }
 

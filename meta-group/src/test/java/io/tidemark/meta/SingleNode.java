@@ -47,11 +47,16 @@ final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoClose
     }
 
     SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits) {
+        this(directory, store, seed, limits, Capacity.UNKNOWN);
+    }
+
+    SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits, Capacity capacity) {
         SplittableRandom random = new SplittableRandom(seed);
         NodeIdentity identity = NodeIdentity.open(directory, "n1", random);
         host = new LocalHost(identity.peer(), store);
         meta = new MetaGroup(host, this, thread, random, MetaGroup.Mode.STANDALONE, PlacementPolicy.of(1, ""));
-        Membership.Setup setup = new Membership.Setup(false, 0, Set.of(), "", "n1:4222", 1, limits, List.of());
+        Membership.Setup setup =
+                new Membership.Setup(false, 0, Set.of(), "", "n1:4222", 1, limits, List.of(), capacity);
         joined = new Membership(identity, setup, meta, host, this, thread, random).start();
         new Reconciler(meta, host, this, this, thread).start();
     }

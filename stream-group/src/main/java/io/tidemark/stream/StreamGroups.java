@@ -144,6 +144,14 @@ public final class StreamGroups implements LocalStreams {
         return CompletableFuture.allOf(all).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Like {@link #retire(Duration)}, for one group whose lead is about to be handed over. */
+    public CompletableFuture<?> retire(GroupId id, Duration atMost) {
+        HostedGroup hosted = groups.get(id);
+        return hosted == null
+                ? CompletableFuture.completedFuture(null)
+                : hosted.retire().completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     private @Nullable HostedGroup remove(GroupId id) {
         HostedGroup hosted = groups.remove(id);
         if (hosted != null) {

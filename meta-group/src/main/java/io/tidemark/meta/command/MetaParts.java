@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.tidemark.meta.Capacity;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.Move;
 import io.tidemark.meta.command.proto.MetaProto;
@@ -61,6 +62,11 @@ final class MetaParts {
                 .setClientAddress(node.clientAddress())
                 .setFeatureLevel(node.featureLevel())
                 .addAllTags(node.tags());
+        if (!node.capacity().equals(Capacity.UNKNOWN)) {
+            message.setCapacity(MetaProto.Capacity.newBuilder()
+                    .setGroups(node.capacity().groups())
+                    .setStreams(node.capacity().streams()));
+        }
         if (!node.limits().equals(StoreLimits.UNLIMITED)) {
             message.setLimits(limitsMessage(node.limits()));
         }
@@ -98,7 +104,12 @@ final class MetaParts {
                 message.getClientAddress(),
                 message.getFeatureLevel(),
                 limits(message.getLimits()),
-                message.getTagsList());
+                message.getTagsList(),
+                message.hasCapacity()
+                        ? new Capacity(
+                                message.getCapacity().getGroups(),
+                                message.getCapacity().getStreams())
+                        : Capacity.UNKNOWN);
     }
 
     static MetaProto.Reply replyMessage(MetaReply reply) {

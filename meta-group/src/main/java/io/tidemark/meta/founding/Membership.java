@@ -1,5 +1,6 @@
 package io.tidemark.meta.founding;
 
+import io.tidemark.meta.Capacity;
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
@@ -75,10 +76,33 @@ public final class Membership {
             String clientAddress,
             int featureLevel,
             StoreLimits limits,
-            List<String> tags) {
+            List<String> tags,
+            Capacity capacity) {
         public Setup {
             tags = List.copyOf(tags);
             founders = Set.copyOf(founders);
+        }
+
+        /** Of a node that doesn't say what it can carry. */
+        public Setup(
+                boolean clustered,
+                int configuredRoutes,
+                Set<String> founders,
+                String routeAddress,
+                String clientAddress,
+                int featureLevel,
+                StoreLimits limits,
+                List<String> tags) {
+            this(
+                    clustered,
+                    configuredRoutes,
+                    founders,
+                    routeAddress,
+                    clientAddress,
+                    featureLevel,
+                    limits,
+                    tags,
+                    Capacity.UNKNOWN);
         }
     }
 
@@ -327,7 +351,8 @@ public final class Membership {
                 setup.clientAddress(),
                 setup.featureLevel(),
                 setup.limits(),
-                setup.tags());
+                setup.tags(),
+                setup.capacity());
     }
 
     private boolean present(MetaImage image) {

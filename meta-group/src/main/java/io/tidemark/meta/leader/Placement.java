@@ -42,7 +42,7 @@ public final class Placement {
      */
     public static Optional<List<PeerId>> choose(
             MetaImage image, Set<String> live, StreamConfig config, String asker, PlacementPolicy policy) {
-        Map<PeerId, Integer> load = count(image, StreamAssignment::peers);
+        NodeLoads loads = new NodeLoads(image);
         Comparator<PeerId> byName = Comparator.comparing(
                         (PeerId peer) -> !peer.node().equals(asker))
                 .thenComparing(Comparator.naturalOrder());
@@ -50,7 +50,9 @@ public final class Placement {
         List<PeerId> chosen = new ArrayList<>(image.nodes().values().stream()
                 .filter(suitability::fits)
                 .sorted(Comparator.comparing((NodeEntry node) -> !live.contains(node.name()))
-                        .thenComparingInt(node -> load.getOrDefault(node.raft().id(), 0))
+                        .thenComparing(node -> !loads.takesStreams(node.raft().id(), 1))
+                        .thenComparing(node -> !loads.takesGroup(node.raft().id()))
+                        .thenComparingInt(node -> loads.streams(node.raft().id()))
                         .thenComparing(node -> node.raft().id(), byName))
                 .filter(suitability::take)
                 .map(node -> node.raft().id())
@@ -103,7 +105,8 @@ public final class Placement {
                 .toList();
         // What it has stays, even where two have a tag in common that should be unique.
         present.forEach(peer -> suitability.take(node(image, peer)));
-        Map<PeerId, Integer> load = count(image, StreamAssignment::peers);
+        NodeLoads loads = new NodeLoads(image);
+        int moving = moving(image, stream, wish);
         List<PeerId> next = new ArrayList<>(present);
         image.nodes().values().stream()
                 .filter(node -> live.contains(node.name())
@@ -113,15 +116,24 @@ public final class Placement {
                         && node.hasTags(wish.tags())
                         && suitability.fits(node))
                 .sorted(Comparator.comparing((NodeEntry node) ->
-                                !phases.containsKey(node.raft().id()))
+                                !loads.takesGroup(node.raft().id())
+                                        || !loads.takesStreams(node.raft().id(), moving))
+                        .thenComparing(node -> !phases.containsKey(node.raft().id()))
                         .thenComparing(node -> !companions.stream().allMatch(other -> node.hasTags(other.tags())))
-                        .thenComparingInt(node -> load.getOrDefault(node.raft().id(), 0))
+                        .thenComparingInt(node -> loads.streams(node.raft().id()))
                         .thenComparing(node -> node.raft().id()))
                 .filter(suitability::take)
                 .map(node -> node.raft().id())
                 .limit(config.replicas() - present.size())
                 .forEach(next::add);
         return next.size() < config.replicas() ? Optional.empty() : Optional.of(List.copyOf(next));
+    }
+
+    /** How many streams a new peer gets by the move. */
+    public static int moving(MetaImage image, StreamAssignment stream, Move.Wish wish) {
+        return wish.cause() == Move.Cause.WHOLE_GROUP
+                ? image.streams().in(stream.group()).size()
+                : 1;
     }
 
     private static NodeEntry node(MetaImage image, PeerId peer) {

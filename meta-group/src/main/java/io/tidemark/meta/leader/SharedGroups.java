@@ -4,14 +4,10 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.StreamConfig;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,13 +32,15 @@ public final class SharedGroups {
     public static Optional<GroupId> choose(
             MetaImage image, Set<String> live, StreamConfig config, List<PeerId> peers, PlacementPolicy policy) {
         Collection<Collection<StreamAssignment>> groups = image.streams().groups();
-        if (carrying(policy.groupsPerNode(), image, peers).isEmpty()) {
+        NodeLoads loads = new NodeLoads(image);
+        if (peers.stream().allMatch(peer -> loads.groups(peer) < policy.sharesFrom(loads.capacity(peer)))) {
             return Optional.empty();
         }
         Suitability suitability = new Suitability(image, config, policy);
         Set<PeerId> suitable = image.nodes().values().stream()
                 .filter(suitability::fits)
                 .map(node -> node.raft().id())
+                .filter(peer -> loads.takesStreams(peer, 1))
                 .collect(Collectors.toSet());
         return groups.stream()
                 .filter(group -> first(group).mayBeJoined(config)
@@ -54,25 +52,6 @@ public final class SharedGroups {
                                 group.size() - (first(group).peers().get(0).equals(peers.get(0)) ? LEAD_MAX : 0))
                         .thenComparing(group -> first(group).number()))
                 .map(group -> first(group).group());
-    }
-
-    /** Why these peers can't form another group; empty where they can. */
-    public static Optional<Rejected> refuseAnother(MetaImage image, List<PeerId> peers, PlacementPolicy policy) {
-        return carrying(policy.groupsMax(), image, peers)
-                .map(peer -> JetStreamApiError.NO_SUITABLE_PEERS.with(
-                        "no suitable peers for placement, the stream needs a Raft group of its own and node "
-                                + peer.node() + " is at its limit of " + policy.groupsMax()));
-    }
-
-    /** One of the peers that carries at least so many groups. */
-    private static Optional<PeerId> carrying(int groups, MetaImage image, List<PeerId> peers) {
-        Map<PeerId, Integer> carried = new HashMap<>();
-        image.streams()
-                .groups()
-                .forEach(group -> first(group).peers().forEach(peer -> carried.merge(peer, 1, Integer::sum)));
-        return peers.stream()
-                .filter(peer -> carried.getOrDefault(peer, 0) >= groups)
-                .findFirst();
     }
 
     private static long away(List<PeerId> peers, Set<String> live) {

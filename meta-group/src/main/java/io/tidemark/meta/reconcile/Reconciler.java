@@ -209,7 +209,7 @@ public final class Reconciler {
         } else if (step instanceof Step.HandOver handOver) {
             begin(
                     new MembersOf(handOver.group()),
-                    () -> host.transferLeadership(handOver.group(), handOver.successor()));
+                    () -> meta.handOvers().begin(handOver.group(), handOver.successor()));
         } else if (step instanceof Step.RecordKind record) {
             begin(record.node(), () -> submit(new MetaCommand.PutNode(record.node())));
         } else if (step instanceof Step.RaiseFeatureLevel raise) {

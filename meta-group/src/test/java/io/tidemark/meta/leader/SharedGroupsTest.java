@@ -2,6 +2,7 @@ package io.tidemark.meta.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.meta.Capacity;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
@@ -75,16 +76,14 @@ class SharedGroupsTest {
 
     @Test
     void aNodeAtItsLimitOfGroupsIsNamed() {
-        for (int i = 1; i < POLICY.groupsMax(); i++) {
+        for (int i = 1; i < Capacity.UNKNOWN.groups(); i++) {
             add(i, i);
         }
-        assertThat(SharedGroups.refuseAnother(image(), PEERS, POLICY)).isEmpty();
+        assertThat(new NodeLoads(image()).refuseGroup(PEERS)).isEmpty();
 
-        add(POLICY.groupsMax(), POLICY.groupsMax());
+        add(Capacity.UNKNOWN.groups(), Capacity.UNKNOWN.groups());
 
-        assertThat(SharedGroups.refuseAnother(image(), PEERS, POLICY)
-                        .orElseThrow()
-                        .description())
+        assertThat(new NodeLoads(image()).refuseGroup(PEERS).orElseThrow().description())
                 .endsWith("node n1 is at its limit of 256");
     }
 

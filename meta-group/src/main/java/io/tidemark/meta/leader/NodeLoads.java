@@ -1,0 +1,74 @@
+package io.tidemark.meta.leader;
+
+import io.tidemark.meta.Capacity;
+import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.raft.PeerId;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the nodes carry, held against their {@link Capacity}. */
+public final class NodeLoads {
+    private final MetaImage image;
+    private final Map<PeerId, Integer> groups = new HashMap<>();
+    private final Map<PeerId, Integer> streams = new HashMap<>();
+
+    public NodeLoads(MetaImage image) {
+        this.image = image;
+        for (Collection<StreamAssignment> group : image.streams().groups()) {
+            for (PeerId peer : group.iterator().next().peers()) {
+                groups.merge(peer, 1, Integer::sum);
+                streams.merge(peer, group.size(), Integer::sum);
+            }
+        }
+    }
+
+    /** Why these peers can't take part in another group; empty where they can. */
+    public Optional<Rejected> refuseGroup(List<PeerId> peers) {
+        return peers.stream()
+                .filter(peer -> !takesGroup(peer))
+                .findFirst()
+                .map(peer -> refusal("the stream needs a Raft group of its own and node " + peer.node()
+                        + " is at its limit of " + capacity(peer).groups()));
+    }
+
+    /** Why these peers can't carry so many more streams; empty where they can. */
+    public Optional<Rejected> refuseStreams(List<PeerId> peers, int more) {
+        return peers.stream()
+                .filter(peer -> !takesStreams(peer, more))
+                .findFirst()
+                .map(peer -> refusal("node " + peer.node() + " has memory for no more than "
+                        + capacity(peer).streams() + " streams"));
+    }
+
+    private static Rejected refusal(String why) {
+        return JetStreamApiError.NO_SUITABLE_PEERS.with("no suitable peers for placement, " + why);
+    }
+
+    boolean takesGroup(PeerId peer) {
+        return groups(peer) < capacity(peer).groups();
+    }
+
+    boolean takesStreams(PeerId peer, int more) {
+        return streams(peer) + more <= capacity(peer).streams();
+    }
+
+    int groups(PeerId peer) {
+        return groups.getOrDefault(peer, 0);
+    }
+
+    int streams(PeerId peer) {
+        return streams.getOrDefault(peer, 0);
+    }
+
+    Capacity capacity(PeerId peer) {
+        NodeEntry node = image.nodes().get(peer.node());
+        return node == null ? Capacity.UNKNOWN : node.capacity();
+    }
+}

@@ -1,0 +1,44 @@
+package io.tidemark.meta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.meta.command.MetaReply;
+import io.tidemark.storage.memory.MemoryStore;
+import io.tidemark.stream.model.StoreLimits;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CapacityTest {
+    @Test
+    void theScarcestMeansCounts() {
+        assertThat(Capacity.of(2, 1 << 30, 65_536)).isEqualTo(new Capacity(256, 32_768));
+        assertThat(Capacity.of(16, 1 << 30, 65_536).groups()).isEqualTo(512);
+        assertThat(Capacity.of(16, 1 << 30, 1024).groups()).isEqualTo(128);
+        assertThat(Capacity.of(16, 64 << 20, 65_536)).isEqualTo(new Capacity(64, 2048));
+    }
+
+    @Test
+    void aSmallNodeSharesGroupsEarlyAndIsNamedWhenItIsFull(@TempDir Path directory) throws Exception {
+        try (SingleNode node =
+                new SingleNode(directory, new MemoryStore(), 1, StoreLimits.UNLIMITED, new Capacity(2, 3))) {
+            node.joinedCluster().get(1, TimeUnit.MINUTES);
+            for (String name : List.of("A", "B", "C", "A")) {
+                assertThat(create(node, name)).isInstanceOf(MetaReply.Put.class);
+            }
+
+            assertThat(node.meta().image().streams().groups()).hasSize(1);
+            assertThat(((MetaReply.Refused) create(node, "D")).reason().description())
+                    .endsWith("node n1 has memory for no more than 3 streams");
+        }
+    }
+
+    private static MetaReply create(SingleNode node, String name) throws Exception {
+        return node.meta()
+                .client()
+                .createStream(Samples.ACCOUNT, Samples.stream(name, name), -1)
+                .get(1, TimeUnit.MINUTES);
+    }
+}
