@@ -43,6 +43,7 @@ class DamagedNodeIT {
             Files.move(directory.resolve("copy"), files);
             hit.start();
             awaitHolding(cluster, hit, 3 * MESSAGES);
+            assertThat(hit.hasLogged("runs on an older copy")).isTrue();
 
             // The database can't be opened. The stream without another copy is said to be down, and isn't begun anew.
             hit.stop();

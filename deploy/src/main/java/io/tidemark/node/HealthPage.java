@@ -5,12 +5,9 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.node.Monitoring.Answer;
 import io.tidemark.node.Monitoring.Query;
-import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.ratis.RatisHost;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -128,22 +125,11 @@ final class HealthPage implements Page {
         return neighbours.isEmpty() ? behind.missingStreams() : neighbours;
     }
 
-    /** The disk, and each replica that has failed or is being repaired. One that is only starting is no ailment. */
+    /** The disk, and the replicas. */
     private static Optional<Ailment> ofNode(StoreStack store) {
-        RatisHost host = store.host();
-        Set<GroupId> damaged = host.damaged().keySet();
         return store.diskTrouble()
                 .map(trouble -> "JetStream can't store: " + trouble)
-                .or(() -> store.meta().image().streams().groups().stream()
-                        .map(group -> group.iterator().next())
-                        .filter(stream -> stream.peers().contains(host.self()))
-                        .filter(stream -> damaged.contains(stream.group())
-                                || host.hasFailed(stream.group())
-                                || stream.replicas().isUnderRepair(host.self()))
-                        .findFirst()
-                        .map(stream -> "JetStream stream '" + stream.account() + " > "
-                                + stream.config().name()
-                                + "' is not current: its replica here has failed, or is being repaired"))
+                .or(store.health()::trouble)
                 .map(error -> new Ailment(503, Kind.JETSTREAM, error));
     }
 
@@ -164,13 +150,18 @@ final class HealthPage implements Page {
                             + "\" on account \"" + asset.account + "\"");
         }
         PeerId self = behind.host().map(host -> host.self()).orElse(null);
-        return stream.peers().contains(self) && behind.running(stream).isEmpty()
+        if (!stream.peers().contains(self)) {
+            return Optional.empty();
+        }
+        return behind.running(stream).isEmpty()
                 ? ailment(
                         503,
                         Kind.STREAM,
                         "JetStream stream '" + asset.account + " > " + asset.stream
                                 + "' is not current: its replica isn't running here")
-                : Optional.empty();
+                : behind.store()
+                        .flatMap(store -> store.health().trouble(stream))
+                        .map(error -> new Ailment(503, Kind.STREAM, error));
     }
 
     private static Optional<Ailment> ailment(int status, Kind kind, String error) {

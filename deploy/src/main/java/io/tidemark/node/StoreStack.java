@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.OutboxReplies;
 import io.tidemark.gateway.api.Advisories;
@@ -13,6 +14,7 @@ import io.tidemark.gateway.api.ShortageNews;
 import io.tidemark.gateway.api.StatusLine;
 import io.tidemark.gateway.route.RouteService;
 import io.tidemark.gateway.route.Routes;
+import io.tidemark.meta.Capacity;
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
@@ -24,10 +26,9 @@ import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.leader.Takeover;
 import io.tidemark.meta.reconcile.Reconciler;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.Group;
+import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Leadership;
-import io.tidemark.raft.ratis.RatisConfig;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.DaemonThreads;
@@ -42,7 +43,7 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.ServerLimits;
 import io.tidemark.stream.model.StoreLimits;
-import java.nio.file.Path;
+import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,6 +99,7 @@ final class StoreStack implements AutoCloseable {
     private final ApiRouter api;
     private final Membership membership;
     private final Reconciler reconciler;
+    private final ReplicaHealth health;
     private volatile boolean joined;
 
     /**
@@ -128,7 +130,10 @@ final class StoreStack implements AutoCloseable {
         directory = new StoreDirectory(config.jetStream().storeDirectory());
         store = directory.open(routes != null);
         host = RatisHost.open(
-                raftConfig(around, directory.logs()), store, wallNanos, () -> routes == null ? alone : routes);
+                new RaftSetup(around, () -> meta().image()).config(directory.logs()),
+                store,
+                wallNanos,
+                () -> routes == null ? alone : routes);
         MetaLink metaLink = routes == null ? alone : routes.metaLink();
         meta = new MetaGroup(
                 host,
@@ -213,6 +218,8 @@ final class StoreStack implements AutoCloseable {
         membership = new Membership(
                 around.identity(), setup(around.addresses()), meta, host, neighbours, metaThread, random);
         reconciler = new Reconciler(meta, host, metaLink, new HostedStreams(groups, meta), metaThread);
+        health = new ReplicaHealth(host, meta);
+        meta.handOvers().retireBy(this::retire);
         WantedStreams wanted = new WantedStreams(groups);
         meta.watch(image -> {
             gateway.streams().update(image);
@@ -281,11 +288,25 @@ final class StoreStack implements AutoCloseable {
     private void awaitNewestImage() {
         meta.caughtUp().whenComplete((revision, failure) -> {
             if (failure == null) {
+                health.joined();
                 joined = true;
+                metaThread.scheduleWithFixedDelay(health::reviewOutdated, 1, 1, TimeUnit.SECONDS);
             } else if (!metaThread.isShutdown()) {
                 awaitNewestImage();
             }
         });
+    }
+
+    /** Spares streams of one replica: a leader of those that retires tells its clients that the server shuts down. */
+    private CompletableFuture<?> retire(GroupId group) {
+        return meta.image().streams().in(group).stream()
+                        .allMatch(stream -> stream.config().replicas() > 1)
+                ? groups.retire(group, RETIREMENT)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    ReplicaHealth health() {
+        return health;
     }
 
     RatisHost host() {
@@ -409,7 +430,8 @@ final class StoreStack implements AutoCloseable {
                 addresses.clients(config, config.client().port()),
                 Backend.FEATURE_LEVEL,
                 configuredLimits(),
-                config.jetStream().tags());
+                config.jetStream().tags(),
+                capacity());
     }
 
     ConfiguredAccounts accounts() {
@@ -439,29 +461,13 @@ final class StoreStack implements AutoCloseable {
         return cluster == null ? "" : cluster.name();
     }
 
-    private static RatisConfig raftConfig(Surroundings around, Path logs) {
-        NodeConfig.Cluster cluster = around.config().cluster();
-
-        if (cluster == null) {
-            return new RatisConfig(
-                    logs,
-                    around.identity().peer(),
-                    "127.0.0.1",
-                    0,
-                    "127.0.0.1",
-                    ClusterSecret.drawn(),
-                    null,
-                    StoreDirectory.tables());
-        }
-        return new RatisConfig(
-                logs,
-                around.identity().peer(),
-                cluster.listen().host(),
-                raftPort(cluster),
-                around.addresses().host(),
-                ClusterSecret.of(cluster.name(), cluster.credentials()),
-                Backend.tls(cluster),
-                StoreDirectory.tables());
+    private static Capacity capacity() {
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : -1;
+        Runtime runtime = Runtime.getRuntime();
+        return Capacity.of(
+                runtime.availableProcessors(), runtime.maxMemory(), descriptors < 0 ? Long.MAX_VALUE : descriptors);
     }
 
     /** Where the node listens for replication; 0 for a port that is drawn. */

@@ -1,0 +1,83 @@
+package io.tidemark.node;
+
+import io.tidemark.meta.MetaGroup;
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.RatisHost;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whether this node's replicas can be counted on, so that the next node may be restarted. A replica that the node gets while
+ * it runs is well unless it fails: new streams and load don't make a node unhealthy. Any thread.
+ */
+final class ReplicaHealth {
+    private final RatisHost host;
+    private final MetaGroup meta;
+
+    /** The groups that this node had a part in when it joined. */
+    private volatile Set<GroupId> awaited = Set.of();
+
+    ReplicaHealth(RatisHost host, MetaGroup meta) {
+        this.host = host;
+        this.meta = meta;
+    }
+
+    /** This node's image is as new as the leader's, for the first time since its start. */
+    void joined() {
+        awaited = carried().map(StreamAssignment::group).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** What is wrong with any of the replicas; empty where nothing is. */
+    Optional<String> trouble() {
+        return carried()
+                .flatMap(stream -> trouble(stream).stream())
+                .findFirst()
+                .or(() -> host.runs().isOutdated()
+                        ? Optional.of("JetStream is not current: this node runs on an older copy of its directory")
+                        : Optional.empty());
+    }
+
+    /** What is wrong with the replica of a stream that this node is a peer of. */
+    Optional<String> trouble(StreamAssignment stream) {
+        boolean hasFailed = isDamaged(stream)
+                || host.hasFailed(stream.group())
+                || stream.replicas().isUnderRepair(host.self());
+        if (!hasFailed && !isBehind(stream)) {
+            return Optional.empty();
+        }
+        return Optional.of("JetStream stream '" + stream.account() + " > "
+                + stream.config().name() + "' is not current: its replica here "
+                + (hasFailed ? "has failed, or is being repaired" : "hasn't caught up with a leader yet"));
+    }
+
+    /** Gives an older copy of the directory its votes back once it lacks nothing. Only behind {@link #joined}. */
+    void reviewOutdated() {
+        if (host.runs().isOutdated()
+                && meta.group().filter(group -> host.hasCaughtUp(group.id())).isPresent()
+                && carried().noneMatch(this::isBehind)) {
+            host.runs().caughtUp();
+        }
+    }
+
+    private boolean isBehind(StreamAssignment stream) {
+        return awaited.contains(stream.group())
+                && !host.hasCaughtUp(stream.group())
+                && !stream.replicas().isHealing(host.self())
+                && !stream.replicas().hasLostMajority()
+                && !isDamaged(stream);
+    }
+
+    private boolean isDamaged(StreamAssignment stream) {
+        return host.damaged().containsKey(stream.group());
+    }
+
+    /** The first stream of each group that this node is a peer of. */
+    private Stream<StreamAssignment> carried() {
+        return meta.image().streams().groups().stream()
+                .map(group -> group.iterator().next())
+                .filter(stream -> stream.peers().contains(host.self()));
+    }
+}
