@@ -21,7 +21,7 @@ final class AddressBook {
     /** How long an address that only other nodes have told of is kept without an answer. */
     static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private final List<String> seeds;
+    private List<String> seeds;
     private final Map<String, Heard> heard = new TreeMap<>();
     private Map<String, String> members = Map.of();
 
@@ -35,6 +35,11 @@ final class AddressBook {
     /** @param seeds as configured; one of them may be this node's own */
     AddressBook(Collection<String> seeds) {
         this.seeds = seeds.stream().distinct().toList();
+    }
+
+    /** The configuration names these addresses now. */
+    void seeds(Collection<String> configured) {
+        seeds = configured.stream().distinct().toList();
     }
 
     /** A node was heard of; its latest address counts. */

@@ -58,4 +58,9 @@ final class AnnouncedInterest {
         });
         held.forEach(kind -> router.remoteInterest(node, kind, 0));
     }
+
+    /** How many kinds of subscriptions the link has told of. */
+    synchronized int count(InboundLink link) {
+        return byLink.getOrDefault(link, Set.of()).size();
+    }
 }

@@ -62,6 +62,8 @@ final class InboundLink implements Line.End, Wire.Reader {
     private @Nullable Announcement theirs;
     private String slowSubject = "";
     private long slowToldNanos;
+    private long messages;
+    private long messageBytes;
 
     InboundLink(Line line, Events events) {
         this.line = line;
@@ -72,6 +74,11 @@ final class InboundLink implements Line.End, Wire.Reader {
     @Nullable
     Announcement theirs() {
         return theirs;
+    }
+
+    /** Any thread; the numbers may be a little old. */
+    RouteTraffic.Amount received() {
+        return new RouteTraffic.Amount(messages, messageBytes);
     }
 
     void send(RouteItem item) {
@@ -132,6 +139,8 @@ final class InboundLink implements Line.End, Wire.Reader {
                 cache = events.cacheFor(delivery.account());
                 caches.put(delivery.account(), cache);
             }
+            messages++;
+            messageBytes += delivery.message().size();
             events.message(cache, delivery);
             if (Congestion.takeSlow()) {
                 tellSlow(delivery);

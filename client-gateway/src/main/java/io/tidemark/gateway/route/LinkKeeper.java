@@ -26,10 +26,14 @@ final class LinkKeeper implements AutoCloseable {
     /** After this much silence no answer is expected on a link, and no call is sent over it. */
     private static final long SUSPECT_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** Busy links are pinged, too: monitoring shows their round trip. */
+    private static final int TICKS_PER_ROUND_TRIP = 8;
+
     private final LinkTable links;
     private final Function<String, OutboundLink> dialling;
     private final ScheduledExecutorService ticker =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("route"), new ThreadPoolExecutor.DiscardPolicy());
+    private long ticks;
     private long tickedAtNanos = System.nanoTime();
     private long patientUntilNanos = tickedAtNanos;
 
@@ -69,12 +73,13 @@ final class LinkKeeper implements AutoCloseable {
         }
         tickedAtNanos = now;
         boolean isPatient = patientUntilNanos - now > 0;
+        boolean measures = ++ticks % TICKS_PER_ROUND_TRIP == 0;
         List<OutboundLink> silent = new ArrayList<>();
         for (OutboundLink link : links.dialled()) {
             long silence = link.silentNanos(now);
             if (silence > DEAD_AFTER_NANOS && !isPatient) {
                 silent.add(link);
-            } else if (silence > PING_AFTER_NANOS) {
+            } else if (silence > PING_AFTER_NANOS || measures && link.theirs() != null) {
                 link.ping();
             }
             reportDropped(link);

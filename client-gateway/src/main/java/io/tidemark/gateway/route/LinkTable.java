@@ -157,6 +157,10 @@ final class LinkTable {
         }
     }
 
+    synchronized void seeds(List<String> configured) {
+        addresses.seeds(configured);
+    }
+
     synchronized int seedsOfOthers() {
         return addresses.seedsOfOthers();
     }

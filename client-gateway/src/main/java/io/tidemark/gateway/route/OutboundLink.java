@@ -6,11 +6,15 @@ import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +50,12 @@ final class OutboundLink {
     /** Null before the other side has answered. */
     private volatile @Nullable Line line;
 
+    private final Instant start = Instant.now();
+
+    /** When the pings left that haven't been answered, oldest first. */
+    private final Queue<Long> pingedAtNanos = new ConcurrentLinkedQueue<>();
+
+    private volatile long rttNanos;
     private volatile boolean closed;
     private volatile @Nullable Announcement theirs;
 
@@ -142,7 +152,21 @@ final class OutboundLink {
     }
 
     void ping() {
+        pingedAtNanos.add(System.nanoTime());
         send(PING);
+    }
+
+    private void pong() {
+        Long pinged = pingedAtNanos.poll();
+        if (pinged != null) {
+            rttNanos = System.nanoTime() - pinged;
+        }
+    }
+
+    /** What this link has sent, beside what came from its node. */
+    RouteTraffic traffic(RouteTraffic.Amount received, int subscriptions) {
+        Duration idle = Duration.ofNanos(Math.max(0, silentNanos(System.nanoTime())));
+        return new RouteTraffic(start, idle, rttNanos, sender.queuedBytes(), sender.sent(), received, subscriptions);
     }
 
     /** See {@link Silence}. */
@@ -208,8 +232,9 @@ final class OutboundLink {
                     events.refused(OutboundLink.this, item.getRefusal().getReason());
                 case SLOW ->
                     events.slow(item.getSlow().getAccount(), item.getSlow().getSubject());
+                case PONG -> pong();
                 default -> {
-                    // A pong: that it came is all it says.
+                    // Something that only a newer node knows.
                 }
             }
         }

@@ -44,6 +44,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     public static final int MAX_MESSAGE_BYTES = Wire.MAX_BODY_BYTES;
 
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+    private static final Duration DRAINED_WITHIN = Duration.ofSeconds(3);
     private static final Duration HEARD_WITHIN = Duration.ofSeconds(1);
 
     private final SubjectRouter router;
@@ -78,6 +79,11 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         links.members(routeAddresses);
     }
 
+    /** The configuration names these addresses now. Links that are up stay. */
+    public void seeds(List<String> addresses) {
+        links.seeds(addresses);
+    }
+
     /** Sets what answers calls of this kind. Call it before {@link #start()}. */
     public void serve(RouteService.Kind kind, RouteService service) {
         services.put(kind, service);
@@ -98,9 +104,17 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         return new OutboundLink(address, port, System.nanoTime(), new Outbound());
     }
 
+    /** Waits, for some seconds at most, until the other nodes have taken what was sent to them. */
     @Override
     public void close() {
         closed = true;
+        int linked = links.up().size();
+        int drained = askAll(RouteService.Kind.HEARD, Bytes.EMPTY, DRAINED_WITHIN)
+                .join()
+                .size();
+        if (drained < linked) {
+            LOG.warn("Routes close before the last messages are confirmed nodes={}", linked - drained);
+        }
         keeper.close();
         links.close().forEach(link -> link.close("closing"));
         port.close();
@@ -123,6 +137,11 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     @Override
     public boolean isUp(String node) {
         return links.up().containsKey(node);
+    }
+
+    @Override
+    public boolean isAnyUp() {
+        return !links.up().isEmpty();
     }
 
     @Override
@@ -241,6 +260,15 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         return neighbours().map(Announcement::id).toList();
     }
 
+    /** Empty where no link to the node is up. */
+    public Optional<RouteTraffic> traffic(Announcement node) {
+        List<InboundLink> inbound = links.linksFrom(node);
+        RouteTraffic.Amount received =
+                inbound.stream().map(InboundLink::received).reduce(RouteTraffic.Amount.NONE, RouteTraffic.Amount::plus);
+        int subscriptions = inbound.stream().mapToInt(announced::count).sum();
+        return Optional.ofNullable(links.up().get(node.id().node())).map(link -> link.traffic(received, subscriptions));
+    }
+
     private Stream<Announcement> neighbours() {
         return links.up().values().stream().map(OutboundLink::theirs).filter(Objects::nonNull);
     }
@@ -318,7 +346,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         @Override
         public void down(OutboundLink link, String cause, long unsentBytes) {
             String lost = links.down(link);
-            if (lost != null && !closed) {
+            if (lost != null && (!closed || unsentBytes > 0)) {
                 LOG.info("Route down node={} cause={} unsent_bytes={}", lost, cause, unsentBytes);
             }
             changed();

@@ -41,6 +41,8 @@ final class Sender implements Congestion.Room {
     private int nextCapacity = FIRST_CAPACITY;
     private long queuedBytes;
     private long dropped;
+    private long messages;
+    private long messageBytes;
     private boolean closed;
 
     /**
@@ -70,6 +72,8 @@ final class Sender implements Congestion.Room {
             BytesWriter out = open();
             int before = out.size();
             texts.write(out, delivery);
+            messages++;
+            messageBytes += delivery.message().size();
             news = added(isFirst, out.size() - before);
             isFull = queuedBytes > HOLD_BYTES;
         }
@@ -112,6 +116,14 @@ final class Sender implements Congestion.Room {
             }
         }
         goOn.run();
+    }
+
+    synchronized RouteTraffic.Amount sent() {
+        return new RouteTraffic.Amount(messages, messageBytes);
+    }
+
+    synchronized long queuedBytes() {
+        return queuedBytes;
     }
 
     /** How many messages were dropped since the last call. */

@@ -35,6 +35,11 @@ public interface Links {
     /** True where the node can be sent to. */
     boolean isUp(String node);
 
+    /** True where some node can be sent to. */
+    default boolean isAnyUp() {
+        return false;
+    }
+
     /** Tells nodes without a store whether streams take this subject here now: {@link SubjectRouter#count}. */
     void streamsChanged(LocalInterest changed);
 
