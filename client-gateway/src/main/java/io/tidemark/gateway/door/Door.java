@@ -2,6 +2,7 @@ package io.tidemark.gateway.door;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.tidemark.gateway.access.Applicant;
@@ -95,6 +96,28 @@ public record Door(
         }
         Duration handshake = tls.settings().timeout().plusSeconds(1);
         return handshake.compareTo(configured) > 0 ? handshake : configured;
+    }
+
+    /** Ends the direction towards the client, and goes on reading. A WebSocket is closed as a whole. */
+    public static void closeOutput(Channel channel) {
+        if (channel instanceof DuplexChannel duplex && channel.pipeline().get(WebSocketFrames.class) == null) {
+            duplex.shutdownOutput();
+        } else {
+            channel.close();
+        }
+    }
+
+    /** Runs {@code refuse} where the key that the connection has shown, or is about to show, isn't pinned here. Any thread. */
+    public void checkPins(Channel channel, Runnable refuse) {
+        SslHandler encrypted = channel.pipeline().get(SslHandler.class);
+        Tls present = tls;
+        if (present != null && encrypted != null) {
+            encrypted.handshakeFuture().addListener(done -> {
+                if (done.isSuccess() && !present.accepts(Tls.certificates(channel))) {
+                    refuse.run();
+                }
+            });
+        }
     }
 
     /** What was shown before the session began, in cookies. */

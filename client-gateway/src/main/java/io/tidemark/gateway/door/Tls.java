@@ -63,6 +63,10 @@ public final class Tls {
      * signed. Throws {@link TlsException}.
      */
     public static SSLContext betweenNodes(TlsSettings settings) {
+        return RenewedContext.of(settings, () -> readBetweenNodes(settings));
+    }
+
+    private static SSLContext readBetweenNodes(TlsSettings settings) {
         if (settings.authorities() == null) {
             throw new TlsException("TLS between nodes needs a ca_file: whoever it has signed is let in", null);
         }

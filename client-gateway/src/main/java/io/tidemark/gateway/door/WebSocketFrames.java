@@ -11,9 +11,14 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** Between frames and the bytes that the session knows: where a frame begins and ends means nothing. */
 final class WebSocketFrames extends ChannelDuplexHandler {
+    /** How long the closing frame may wait for a client that reads nothing. */
+    private static final long CLOSE_MILLIS = 1000;
+
     private boolean closeSent;
 
     @Override
@@ -45,7 +50,17 @@ final class WebSocketFrames extends ChannelDuplexHandler {
             return;
         }
         closeSent = true;
+        Future<?> deadline = context.executor()
+                .schedule(
+                        () -> {
+                            context.close();
+                        },
+                        CLOSE_MILLIS,
+                        TimeUnit.MILLISECONDS);
         context.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE))
-                .addListener(sent -> context.close(promise));
+                .addListener(sent -> {
+                    deadline.cancel(false);
+                    context.close(promise);
+                });
     }
 }
