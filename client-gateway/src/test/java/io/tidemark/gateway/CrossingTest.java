@@ -12,10 +12,13 @@ import io.tidemark.gateway.subject.Crossing.Answers;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
+import io.tidemark.gateway.subject.SubjectOutbox;
+import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -140,5 +143,55 @@ class CrossingTest {
 
     private static int count(String text, String part) {
         return text.split(part, -1).length - 1;
+    }
+
+    @Test
+    void aClientCannotClaimAnotherAccount() throws IOException {
+        ways(new Way("B", "ask", new Crossing("A", Crossing.mapper("ask", "ask"), ONE)));
+        a.send("SUB ask 1\r\n");
+        a.barrier();
+        String headers = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"C\"}\r\n\r\n";
+
+        b.send("HPUB ask " + headers.length() + " " + headers.length() + "\r\n" + headers + "\r\n");
+        b.barrier();
+
+        assertThat(a.barrier()).contains("{\"acc\":\"B\"}").doesNotContain("\"C\"");
+    }
+
+    private boolean consumerDelivers(String to) {
+        return gateway.get().outbox().deliver("A", to, null, "stored", "$JS.ACK.1", Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    @Test
+    void aPullThroughAnImportGetsMessagesAsTheyAreStored() throws IOException {
+        gateway.get()
+                .router()
+                .addService(
+                        "$JS.API.>",
+                        request -> request.requester().account().equals("A")
+                                ? consumerDelivers(request.reply())
+                                : gateway.answer(request, Bytes.utf8("not enabled")));
+        ways(new Way("B", "$JS.API.>", new Crossing("A", Crossing.mapper("$JS.API.>", "$JS.API.>"), ONE)));
+
+        b.send("SUB in 1\r\nPUB $JS.API.CONSUMER.MSG.NEXT.S.C in 0\r\n\r\n");
+
+        assertThat(b.barrier()).isEqualTo("MSG stored 1 $JS.ACK.1 0\r\n\r\n");
+    }
+
+    @Test
+    void aPushConsumerNoticesAndReachesASubscriberOfAnotherAccount() throws Exception {
+        AtomicBoolean listens = new AtomicBoolean();
+        SubjectOutbox outbox = gateway.get().outbox();
+        AutoCloseable watch = outbox.watch("A", "push", () -> listens.set(outbox.hasInterest("A", "push", null)));
+        ways(new Way("A", "push", new Crossing("B", Crossing.mapper("push", "from.a"), null)));
+        assertThat(listens).isFalse();
+
+        b.send("SUB from.a 1\r\n");
+        b.barrier();
+        watch.close();
+
+        assertThat(listens).isTrue();
+        assertThat(consumerDelivers("push")).isTrue();
+        assertThat(b.barrier()).isEqualTo("MSG stored 1 $JS.ACK.1 0\r\n\r\n");
     }
 }

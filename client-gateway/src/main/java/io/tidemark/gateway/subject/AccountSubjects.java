@@ -38,7 +38,7 @@ final class AccountSubjects {
     }
 
     /** Calls {@code onChange} when interest in the literal subject comes or goes. */
-    AutoCloseable watch(String subject, Runnable onChange) {
+    Watch watch(String subject, Runnable onChange) {
         watchers.compute(subject, (key, old) -> {
             List<Runnable> list = old == null ? new CopyOnWriteArrayList<>() : old;
             list.add(onChange);

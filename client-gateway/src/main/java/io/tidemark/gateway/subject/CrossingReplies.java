@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The way back of answers to requests that came from another account: they go to a subject that this node made up, and from
  * there to whoever asked. Any thread.
  */
-final class CrossingReplies implements Receiver {
+final class CrossingReplies implements Receiver.Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(CrossingReplies.class);
     private static final String PREFIX = "_R_.";
     /** Oldest out first beyond this: its answers are lost, as for one who waits no longer. */
@@ -87,12 +87,16 @@ final class CrossingReplies implements Receiver {
     }
 
     @Override
-    public boolean deliver(Subscription subscription, Message message) {
-        Pending asked = find(message.subject());
-        if (asked != null) {
-            Message answer = new Message(asked.reply, "", message.headers(), message.payload());
-            router.send(asked.account, answer);
+    public boolean deliver(Subscription subscription, String to, Message message) {
+        Pending asked = find(to);
+        if (asked == null) {
+            return false;
         }
-        return asked != null;
+        if (!message.subject().equals(to)) {
+            // A consumer's message keeps the subject that it was stored under, and the one that acks it.
+            return router.deliver(asked.account, asked.reply, null, message);
+        }
+        router.send(asked.account, new Message(asked.reply, "", message.headers(), message.payload()));
+        return true;
     }
 }

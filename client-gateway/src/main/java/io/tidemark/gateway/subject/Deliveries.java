@@ -71,7 +71,7 @@ final class Deliveries {
         // By the node's name, or the leaf.
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
-            if (asked.isFor(queue)) {
+            if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(StandIn.QUEUE))) {
                 Interest taker = deliverToOne(asked, match, queue);
                 delivered |= taker != null;
                 if (taker instanceof RemoteInterest remote) {
@@ -125,6 +125,11 @@ final class Deliveries {
             }
         }
         if (delivery.plain()) {
+            QueueGroup standIns = match.plain.length == 0 ? match.queue(StandIn.QUEUE) : null;
+            if (standIns != null && standIns.here != null) {
+                // The subscriber has left since the other node sent the message.
+                offer(asked, standIns.here);
+            }
             for (Subscription subscription : match.plain) {
                 takes(subscription, asked);
             }
@@ -207,6 +212,6 @@ final class Deliveries {
                 return true;
             }
         }
-        return receiver.deliver(subscription, asked.message);
+        return receiver.deliver(subscription, asked.to, asked.message);
     }
 }

@@ -49,7 +49,11 @@ final class Match {
     }
 
     boolean hasSubscribers() {
-        return plain.length > 0 || plainNodes.length > 0 || leafs.length > 0 || queues.length > 0;
+        return hasPlainSubscribers() || queues.length > 0;
+    }
+
+    boolean hasPlainSubscribers() {
+        return plain.length > 0 || plainNodes.length > 0 || leafs.length > 0;
     }
 
     /** True where a subscriber on any node or a stream gets it. */

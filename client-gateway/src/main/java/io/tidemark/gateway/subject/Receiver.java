@@ -5,6 +5,11 @@ public interface Receiver {
     /** Gives it a message for one of its subscriptions; false where that is over, and somebody else may have it. */
     boolean deliver(Subscription subscription, Message message);
 
+    /** The same, with the subject that was matched: a consumer's message shows another one. */
+    default boolean deliver(Subscription subscription, String to, Message message) {
+        return deliver(subscription, message);
+    }
+
     /** What monitoring calls it. */
     default MessageTrace.Connection connection() {
         return MessageTrace.Connection.INTERNAL;
@@ -18,5 +23,16 @@ public interface Receiver {
     /** False where it doesn't want its own messages back. */
     default boolean wantsEcho() {
         return true;
+    }
+
+    /** A receiver that may send messages on, and so needs the subject that they were sent to. */
+    interface Forwarding extends Receiver {
+        @Override
+        boolean deliver(Subscription subscription, String to, Message message);
+
+        @Override
+        default boolean deliver(Subscription subscription, Message message) {
+            return deliver(subscription, message.subject(), message);
+        }
     }
 }

@@ -40,8 +40,7 @@ public final class SubjectOutbox implements Outbox {
 
     @Override
     public boolean hasInterest(String account, String subject, @Nullable String queue) {
-        Match match = match(account, subject);
-        return queue == null ? match.hasSubscribers() : match.queue(queue) != null;
+        return router.audience().isPresent(account, subject, queue);
     }
 
     @Override
@@ -61,6 +60,6 @@ public final class SubjectOutbox implements Outbox {
 
     @Override
     public AutoCloseable watch(String account, String subject, Runnable onChange) {
-        return router.watch(account, subject, onChange);
+        return router.audience().watch(account, subject, onChange);
     }
 }

@@ -25,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Brings messages to all who take them: subscribers, here and on other nodes, streams, services and other accounts. Any thread.
  */
 public final class SubjectRouter {
+    private static final String SENDER = "Nats-Request-Info";
+
     private final InterestTable interest;
     private final StreamSubjects streams;
     private final Deliveries deliveries;
+    private final Audience audience;
     private final IntUnaryOperator random;
     /** By account. What a leader or another node sends goes to one subject many times in a row. */
     private final ThreadLocal<Map<String, RouteCache>> caches = ThreadLocal.withInitial(HashMap::new);
@@ -45,6 +48,7 @@ public final class SubjectRouter {
     private volatile String domainPrefix = "";
 
     private volatile BiConsumer<String, Message> intoStreams = (account, message) -> {};
+    private volatile Consumer<String> accountUsed = account -> {};
     private volatile Predicate<Delivery> intoStore = delivery -> true;
 
     /**
@@ -58,7 +62,11 @@ public final class SubjectRouter {
         this.random = random;
         this.interest = new InterestTable(memory);
         this.deliveries = new Deliveries(this::match, interest::links, random);
-        streams.whenChanged((account, subject) -> interest.links().streamsChanged(ofStreams(account, subject)));
+        this.audience = new Audience(this, deliveries, random);
+        streams.whenChanged((account, subject) -> {
+            accountUsed.accept(account);
+            interest.links().streamsChanged(ofStreams(account, subject));
+        });
     }
 
     /** From here on other nodes are reached. They hear of every change from then on. */
@@ -79,6 +87,11 @@ public final class SubjectRouter {
         intoStore = way;
     }
 
+    /** {@code listener} hears, again and again, of accounts that have streams, or subscribers on other nodes. */
+    public void whenAccountUsed(Consumer<String> listener) {
+        accountUsed = listener;
+    }
+
     /** The same for the ways that the configuration names. */
     public void ways(AccountWays changed) {
         ways("", changed);
@@ -95,6 +108,7 @@ public final class SubjectRouter {
         for (Way way : before) {
             if (!now.contains(way)) {
                 account(way.account()).interest().remove(way.subject(), way.crossing()::equals);
+                account(way.account()).changed(way.subject(), "");
             }
         }
         for (Way way : now) {
@@ -103,6 +117,7 @@ public final class SubjectRouter {
                 if (way.crossing().answers() != null) {
                     replies.hear(way.crossing().account());
                 }
+                account(way.account()).changed(way.subject(), "");
             }
         }
         for (String account : former.mappings().keySet()) {
@@ -172,6 +187,7 @@ public final class SubjectRouter {
 
     /** What another node announced. A count of 0 ends it. */
     public void remoteInterest(String node, LocalInterest theirs, int count) {
+        accountUsed.accept(theirs.account());
         interest.remote(node, theirs, count);
     }
 
@@ -293,10 +309,15 @@ public final class SubjectRouter {
     /** Gives it to all but subscribers of its own account. */
     private boolean process(RouteCache cache, Match match, Message message, Publisher publisher) {
         boolean taken = store(cache, match, message, publisher);
-        for (Crossing crossing : match.crossings) {
-            taken |= cross(cache.account(), crossing, message, publisher);
-        }
         InternalService service = match.service;
+        for (Crossing crossing : match.crossings) {
+            boolean hasCrossed = cross(cache.account(), crossing, message, publisher);
+            taken |= hasCrossed;
+            if (hasCrossed && crossing.answers() != null && message.subject().startsWith("$JS.API.")) {
+                // An imported API takes the place of the account's own: the client gets one answer.
+                service = null;
+            }
+        }
         if (service != null) {
             taken |= publisher.ask(service, cache.account(), message);
         }
@@ -355,10 +376,12 @@ public final class SubjectRouter {
         return taken;
     }
 
-    /** Adds the sender's account, for services that answer other accounts. */
+    /** Names the sender's account, in the place of what the sender claims: services trust this header. */
     private static Bytes withSender(String account, Bytes headers) {
         String sender = Json.object(json -> json.text("acc", account)).utf8();
-        return NatsHeaders.append(headers, "Nats-Request-Info", sender);
+        Bytes others =
+                NatsHeaders.find(headers, SENDER).isEmpty() ? headers : NatsHeaders.without(headers, Set.of(SENDER));
+        return NatsHeaders.append(others, SENDER, sender);
     }
 
     /** Sends a message of the server's own to all who take it: subscribers, on any node, and streams. */
@@ -378,9 +401,7 @@ public final class SubjectRouter {
      * @param onlyQueue the one queue group that gets it; null where all do
      */
     boolean deliver(String account, String to, @Nullable String onlyQueue, Message message) {
-        Match match = match(cacheHere(account), to);
-        List<String> queues = onlyQueue == null ? null : List.of(onlyQueue);
-        return match.hasSubscribers() && deliveries.deliver(new Asked(account, to, message, queues, null, ""), match);
+        return audience.deliver(account, to, onlyQueue == null ? null : List.of(onlyQueue), message);
     }
 
     /** Delivers what another node sent to the cache's account. */
@@ -412,11 +433,16 @@ public final class SubjectRouter {
         return account(account).interest().holds(subject);
     }
 
-    AutoCloseable watch(String account, String subject, Runnable onChange) {
-        return account(account).watch(subject, onChange);
+    Audience audience() {
+        return audience;
     }
 
-    private AccountSubjects account(String name) {
+    /** Whether a link to another node is up. */
+    public boolean hasOtherNodes() {
+        return interest.links().isAnyUp();
+    }
+
+    AccountSubjects account(String name) {
         return interest.account(name);
     }
 

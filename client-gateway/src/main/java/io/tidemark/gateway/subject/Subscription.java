@@ -13,6 +13,7 @@ public final class Subscription implements Interest {
     private long delivered;
     private long max;
     private boolean over;
+    private boolean hasPulled;
 
     /**
      * A subscription that isn't known to any account yet.
@@ -91,5 +92,14 @@ public final class Subscription implements Interest {
 
     public void end() {
         over = true;
+    }
+
+    /** Notes that a pull request has named it for its messages. On its session's event loop, as is {@link #hasPulled}. */
+    public void pulled() {
+        hasPulled = true;
+    }
+
+    public boolean hasPulled() {
+        return hasPulled;
     }
 }
