@@ -145,7 +145,12 @@ public final class Gateway implements AutoCloseable {
 
     /** From here on the system account may ask for accounts' tokens and change them. */
     public void serve(String systemAccount, TokenRequests requests) {
-        new TokenService(systemAccount, requests, router, outbox).start();
+        new TokenService(systemAccount, requests, router, outbox, false).start();
+    }
+
+    /** From here on the tokens of a cache follow the changes that the system account makes. */
+    public void serveCache(String systemAccount, TokenRequests requests) {
+        new TokenService(systemAccount, requests, router, outbox, true).start();
     }
 
     /**

@@ -26,11 +26,14 @@ final class TokenService {
     private final TokenRequests requests;
     private final SubjectRouter router;
     private final Outbox outbox;
+    private final boolean isCache;
     private final String inbox = "_INBOX.tokens." + UUID.randomUUID();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("account-tokens"));
 
-    TokenService(String systemAccount, TokenRequests requests, SubjectRouter router, Outbox outbox) {
+    /** {@code isCache}: the node keeps the tokens that it has up to date, and asks for no others. */
+    TokenService(String systemAccount, TokenRequests requests, SubjectRouter router, Outbox outbox, boolean isCache) {
+        this.isCache = isCache;
         this.systemAccount = systemAccount;
         this.requests = requests;
         this.router = router;
@@ -39,7 +42,8 @@ final class TokenService {
 
     void start() {
         InternalSubscriber subscriber = new InternalSubscriber(router, request -> later(() -> answer(request)));
-        TokenRequests.SUBJECTS.forEach(subject -> subscriber.subscribe(systemAccount, subject));
+        (isCache ? TokenRequests.CHANGES : TokenRequests.SUBJECTS)
+                .forEach(subject -> subscriber.subscribe(systemAccount, subject));
         new InternalSubscriber(router, token -> later(() -> requests.take(token.payload())))
                 .subscribe(systemAccount, inbox);
         compareIn(1);
@@ -75,10 +79,17 @@ final class TokenService {
     /** Nodes that have the same tokens stay silent. */
     private void compare() {
         try {
-            Message question = new Message(TokenRequests.PACK, inbox, Bytes.EMPTY, requests.digest());
-            router.send(router.cacheFor(systemAccount), question);
+            if (isCache) {
+                requests.storedAccounts().forEach(account -> ask(TokenRequests.lookUpSubject(account), Bytes.EMPTY));
+            } else {
+                ask(TokenRequests.PACK, requests.digest());
+            }
         } catch (RuntimeException failed) {
             LOG.error("accounts' tokens can't be compared with those of other nodes", failed);
         }
+    }
+
+    private void ask(String subject, Bytes body) {
+        router.send(router.cacheFor(systemAccount), new Message(subject, inbox, Bytes.EMPTY, body));
     }
 }

@@ -11,7 +11,7 @@ public interface Authenticator {
     }
 
     /** The user of a client without credentials; empty where credentials are required. */
-    Optional<User> anonymous();
+    Optional<User> anonymous(ConnectionType connection);
 
     /** What INFO says: true where credentials would make a difference. */
     boolean isRequired();

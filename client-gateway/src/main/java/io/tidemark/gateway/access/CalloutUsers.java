@@ -28,7 +28,7 @@ public final class CalloutUsers implements Authenticator {
 
     /** Empty: the service decides about clients without credentials, too. */
     @Override
-    public Optional<User> anonymous() {
+    public Optional<User> anonymous(ConnectionType connection) {
         return Optional.empty();
     }
 
@@ -40,7 +40,10 @@ public final class CalloutUsers implements Authenticator {
     /** True where no users are configured: then everybody is let in under any name, which proves nothing. */
     private boolean isOpen() {
         return !configured.isRequired()
-                && configured.anonymous().filter(user -> user.name().isEmpty()).isPresent();
+                && configured
+                        .anonymous(ConnectionType.STANDARD)
+                        .filter(user -> user.name().isEmpty())
+                        .isPresent();
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.tidemark.gateway.access;
 
 /**
- * What an account's clients may use together; -1 means unlimited.
+ * What an account's clients may use; -1 means unlimited.
  *
  * @param maxConnections to this node
- * @param maxSubscriptions of all of them
+ * @param maxSubscriptions of each connection
  * @param maxPayload bytes of a message
  */
 public record ClientLimits(long maxConnections, long maxSubscriptions, long maxPayload) {

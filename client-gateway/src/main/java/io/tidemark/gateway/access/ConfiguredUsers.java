@@ -21,9 +21,11 @@ public final class ConfiguredUsers implements Authenticator {
     }
 
     @Override
-    public Optional<User> anonymous() {
+    public Optional<User> anonymous(ConnectionType connection) {
         if (!config.noAuthUser().isEmpty()) {
-            return Optional.of(config.named(config.noAuthUser()).orElseThrow().user());
+            return config.named(config.noAuthUser())
+                    .filter(login -> login.permits(connection))
+                    .map(Login::user);
         }
         return isOpen() || config.isDefaultAccountOpen() ? Optional.of(ANYBODY) : Optional.empty();
     }
@@ -63,8 +65,9 @@ public final class ConfiguredUsers implements Authenticator {
         if (given.password().isEmpty()
                 && given.user().isEmpty()
                 && given.token().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    anonymous().<Verdict>map(Admitted::new).orElse(Verdict.VIOLATION));
+            return CompletableFuture.completedFuture(anonymous(presented.connection())
+                    .<Verdict>map(Admitted::new)
+                    .orElse(Verdict.VIOLATION));
         }
         if (given.user().isEmpty() && !config.token().isEmpty()) {
             return check(config.token(), given.token(), ANYBODY.named(given.name()));

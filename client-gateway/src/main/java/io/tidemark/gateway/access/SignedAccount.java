@@ -25,9 +25,10 @@ final class SignedAccount {
     SignedAccount(Jwt jwt) {
         this.jwt = jwt;
         JsonObject limits = jwt.nats().object("limits");
+        // JWTs leave out a limit of 0; unlimited is written as -1.
         this.account = new Account(
                 jwt.subject(),
-                new ClientLimits(limits.number("conn", -1), limits.number("subs", -1), limits.number("payload", -1)),
+                new ClientLimits(limits.number("conn", 0), limits.number("subs", 0), limits.number("payload", 0)),
                 store(limits));
         signingKeys.put(jwt.subject(), Optional.empty());
         for (String key : jwt.nats().texts("signing_keys")) {

@@ -15,12 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The accounts that an operator has signed, as a resolver finds their JWTs. What was found is kept until {@link #changed}. Any
  * thread.
  */
 public final class SignedAccounts {
+    private static final Logger LOG = LoggerFactory.getLogger(SignedAccounts.class);
+    private static final int MAX_RETRY_SECONDS = 120;
+
     private final Set<String> operators;
     private final AccountTokens tokens;
     private volatile BiConsumer<String, AccountWays> sharing = (account, ways) -> {};
@@ -29,6 +34,9 @@ public final class SignedAccounts {
     private final Map<String, Object> outdated = new ConcurrentHashMap<>();
     /** By account: those that import from it. */
     private final Map<String, Set<String>> importing = new ConcurrentHashMap<>();
+
+    /** Accounts that are read although no client of theirs may ever come to this node. */
+    private final Set<String> needed = ConcurrentHashMap.newKeySet();
 
     private final LongSupplier epochSeconds;
     // Guarded by this.
@@ -120,9 +128,7 @@ public final class SignedAccounts {
             importing
                     .computeIfAbsent(exporter, missing -> ConcurrentHashMap.newKeySet())
                     .add(account.account().name());
-            if (!known.containsKey(exporter)) {
-                find(exporter);
-            }
+            need(exporter);
         }
     }
 
@@ -176,14 +182,35 @@ public final class SignedAccounts {
                         && operators.contains(jwt.issuer()));
     }
 
-    /** What is known of the account now; empty before it was asked for. */
+    /** Reads the account unless that was done: its imports and limits hold on every node, wherever its clients are. */
+    public void need(String key) {
+        if (!known.containsKey(key) && needed.add(key)) {
+            load(key, 1);
+        }
+    }
+
+    private void load(String key, int retrySeconds) {
+        find(key).exceptionally(failure -> {
+            LOG.warn(
+                    "account can't be looked up account={} retry_seconds={}: {}",
+                    key,
+                    retrySeconds,
+                    failure.toString());
+            CompletableFuture.delayedExecutor(retrySeconds, TimeUnit.SECONDS)
+                    .execute(() -> load(key, Math.min(MAX_RETRY_SECONDS, retrySeconds * 2)));
+            return Optional.empty();
+        });
+    }
+
+    /** What is known of the account now; empty also while another server is asked for it. */
     public Optional<Account> known(String key) {
+        need(key);
         return Optional.ofNullable(known.get(key)).map(SignedAccount::account);
     }
 
     /** There is another token for the account. */
     public void changed(String key) {
-        if (known.containsKey(key)) {
+        if (known.containsKey(key) || needed.contains(key)) {
             outdated.put(key, new Object());
             find(key);
         }

@@ -63,7 +63,7 @@ public final class SignedUsers implements Authenticator {
     }
 
     @Override
-    public Optional<User> anonymous() {
+    public Optional<User> anonymous(ConnectionType connection) {
         return Optional.empty();
     }
 

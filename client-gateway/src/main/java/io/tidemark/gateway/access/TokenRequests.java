@@ -23,6 +23,10 @@ public final class TokenRequests {
     /** The subjects that requests come to. */
     public static final List<String> SUBJECTS = List.of("$SYS.REQ.CLAIMS.*", "$SYS.REQ.ACCOUNT.*.CLAIMS.*");
 
+    /** Those of the {@link #SUBJECTS} that a cache hears: it has only some tokens, so it answers no questions about them. */
+    public static final List<String> CHANGES =
+            List.of("$SYS.REQ.CLAIMS.UPDATE", "$SYS.REQ.CLAIMS.DELETE", "$SYS.REQ.ACCOUNT.*.CLAIMS.UPDATE");
+
     /** Asks for all tokens. */
     public static final String PACK = "$SYS.REQ.CLAIMS.PACK";
 
@@ -90,6 +94,16 @@ public final class TokenRequests {
                 : List.of();
     }
 
+    /** The subject that asks other nodes for the account's token. */
+    public static String lookUpSubject(String account) {
+        return "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP";
+    }
+
+    /** The accounts whose tokens are in the directory. */
+    public List<String> storedAccounts() {
+        return directory.accounts();
+    }
+
     /** Tells whether another node has the same tokens. */
     public Bytes digest() {
         StringBuilder all = new StringBuilder();
@@ -105,7 +119,7 @@ public final class TokenRequests {
         }
     }
 
-    /** Takes over what another node has packed, where it is newer. */
+    /** Takes over a token, bare or as another node has packed it, where it is newer. */
     public void take(Bytes packed) {
         String text = packed.utf8();
         String token = text.substring(text.indexOf('|') + 1);

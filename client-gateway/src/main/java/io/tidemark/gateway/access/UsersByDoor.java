@@ -20,8 +20,8 @@ public record UsersByDoor(Authenticator others, Map<ConnectionType, Authenticato
     }
 
     @Override
-    public Optional<User> anonymous() {
-        return others.anonymous();
+    public Optional<User> anonymous(ConnectionType connection) {
+        return behind(connection).anonymous(connection);
     }
 
     @Override

@@ -67,7 +67,11 @@ final class Admission {
 
     /** The user of a client without credentials, if there is one; servers always need credentials. */
     Optional<User> anonymous() {
-        return isOfLeafs() ? Optional.empty() : users().anonymous();
+        return isOfLeafs() ? Optional.empty() : users().anonymous(type());
+    }
+
+    ConnectionType type() {
+        return doorway.door().type();
     }
 
     boolean isOfLeafs() {

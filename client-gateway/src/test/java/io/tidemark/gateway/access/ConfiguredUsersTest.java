@@ -89,4 +89,15 @@ class ConfiguredUsersTest {
             assertThat(compared).hasSizeLessThan(100);
         }
     }
+
+    @Test
+    void theUserWithoutCredentialsIsKeptToItsConnectionsToo() {
+        AuthConfig config = AuthConfig.of(Map.of("alice", new Login("p", ALICE, Set.of(ConnectionType.WEBSOCKET))))
+                .withNoAuthUser("alice");
+        Authenticator users = new ConfiguredUsers(config, passwords);
+
+        assertThat(users.anonymous(ConnectionType.WEBSOCKET)).hasValue(ALICE);
+        assertThat(users.anonymous(ConnectionType.STANDARD)).isEmpty();
+        assertThat(judge(config, user("", ""))).isCompletedWithValue(Verdict.VIOLATION);
+    }
 }

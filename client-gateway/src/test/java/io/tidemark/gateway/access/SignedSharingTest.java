@@ -132,4 +132,19 @@ class SignedSharingTest {
     void anExportMayLeaveEachAccountItsOwnSubjects() {
         assertThat(waysAt(Long.parseLong(token("now")))).contains("order").doesNotContain("foreign");
     }
+
+    @Test
+    void anAccountsLimitsAreKnownWithoutALogin() {
+        SignedAccounts accounts = new SignedAccounts(
+                Set.of(token("operator")), AccountTokens.of(Map.of(token("account"), token("account.jwt"))), () -> 0);
+
+        assertThat(accounts.known(token("account")).map(Account::store)).isPresent();
+    }
+
+    @Test
+    void aLimitThatTheTokenLeavesOutIsZero() {
+        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY));
+
+        assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0));
+    }
 }
