@@ -31,7 +31,7 @@ class FullMemoryTest {
         String message = "PUB flood " + PAYLOAD_BYTES + "\r\n" + "x".repeat(PAYLOAD_BYTES) + "\r\n";
         String expected = "MSG flood 1 " + PAYLOAD_BYTES + "\r\n" + "x".repeat(PAYLOAD_BYTES) + "\r\n";
 
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < 800; i++) {
             publisher.send(message);
             assertThat(healthy.lines(2)).isEqualTo(expected);
         }
@@ -73,5 +73,42 @@ class FullMemoryTest {
 
         assertThat(memory.subscriptions().heldBytes()).isZero();
         assertThat(memory.outputs().heldBytes()).isZero();
+    }
+
+    private RawClient stuckSubscriber() throws IOException {
+        RawClient stuck = gateway.client();
+        stuck.send("SUB flood 1\r\n");
+        stuck.barrier();
+        return stuck;
+    }
+
+    private void flood(int megabytes) throws IOException {
+        RawClient publisher = gateway.client();
+        publisher.send(("PUB flood 1000000\r\n" + "x".repeat(1_000_000) + "\r\n").repeat(megabytes));
+        publisher.barrier();
+    }
+
+    @Test
+    void aPayloadCountsOnceForAllItsReceivers() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            stuckSubscriber();
+        }
+
+        flood(16);
+
+        assertThat(gateway.get().sessions().slowConsumers()).isZero();
+        assertThat(memory.outputs().heldBytes()).isBetween(1L, 20_000_000L);
+    }
+
+    @Test
+    void whatAKickedClientNeverReadIsFreeWhenItHasGone() throws IOException {
+        RawClient stuck = stuckSubscriber();
+        flood(16);
+
+        gateway.get().sessions().kick(1);
+        Conditions.until("it is kicked", () -> gateway.get().sessions().count() == 1);
+        stuck.close();
+
+        Conditions.until("its output is free", () -> memory.outputs().heldBytes() == 0);
     }
 }

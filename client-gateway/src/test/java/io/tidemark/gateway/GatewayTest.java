@@ -234,7 +234,7 @@ class GatewayTest {
     }
 
     @Test
-    void anAccountsClientsShareItsLimits() throws IOException {
+    void anAccountLimitsItsConnectionsAndWhatEachOfThemUses() throws IOException {
         Account account = new Account("A", new ClientLimits(2, 3, 10), null);
         Map<String, Login> logins = Map.of("a", new Login("", User.of("a", "A")));
         gateway.restart(new AuthConfig(logins, Map.of(), "", "a", "$SYS", false, Map.of("A", account)));
@@ -243,7 +243,7 @@ class GatewayTest {
 
         one.send("SUB a 1\r\nSUB b 2\r\n");
         assertThat(one.barrier()).isEmpty();
-        two.send("SUB a 1\r\nSUB b 2\r\n");
+        two.send("SUB a 1\r\nSUB b 2\r\nSUB c 3\r\nSUB d 4\r\n");
         assertThat(two.barrier()).isEqualTo("-ERR 'maximum subscriptions exceeded'\r\n");
         assertThat(closing("CONNECT {\"verbose\":false}\r\n"))
                 .isEqualTo("-ERR 'maximum account active connections exceeded'\r\n");

@@ -182,4 +182,26 @@ class TlsDoorTest {
                 .isInstanceOf(TlsException.class)
                 .hasMessageContaining(key + ".key");
     }
+
+    @Test
+    void aClientWhosePinIsRemovedIsClosed() throws IOException {
+        TlsFixture server = TlsFixture.of("server", "server");
+        String kept = TlsFixture.fingerprint("alice");
+        start(server.pinned(Set.of(kept, TlsFixture.fingerprint("bob"))), false, AuthConfig.OPEN);
+        try (RawClient alice = afterInfo("alice");
+                RawClient bob = afterInfo("bob")) {
+            alice.barrier();
+            bob.barrier();
+            Door door =
+                    new Door("127.0.0.1", -1, Tls.of(server.pinned(Set.of(kept)).settings()), false, null);
+
+            gateway.get().reload(GatewayMain.settings(AuthConfig.OPEN), List.of(door));
+
+            assertThat(bob.line()).isEmpty();
+            assertThat(alice.barrier()).isEmpty();
+            assertThat(gateway.get().sessions().open())
+                    .extracting(session -> session.transport().tlsVersion())
+                    .containsExactly("1.3");
+        }
+    }
 }

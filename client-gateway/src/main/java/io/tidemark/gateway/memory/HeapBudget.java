@@ -14,6 +14,7 @@ public final class HeapBudget {
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
     private final Share outputs;
+    private final SharedArrays payloads;
     private final Share frames;
     private final Share subscriptions;
     private volatile Runnable makeRoom = () -> {};
@@ -21,6 +22,7 @@ public final class HeapBudget {
     public HeapBudget(long maxBytes) {
         this.maxBytes = maxBytes;
         this.outputs = new Share(maxBytes);
+        this.payloads = new SharedArrays(outputs);
         this.frames = new Share(maxBytes / 100 * PERCENT_FOR_FRAMES);
         this.subscriptions = new Share(maxBytes / 100 * PERCENT_FOR_SUBSCRIPTIONS);
     }
@@ -42,6 +44,11 @@ public final class HeapBudget {
     /** What waits to be written to clients. */
     public Share outputs() {
         return outputs;
+    }
+
+    /** The large payloads among the {@link #outputs}. */
+    public SharedArrays payloads() {
+        return payloads;
     }
 
     /** Messages on their way into streams. */

@@ -5,21 +5,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** What an account's connections to this node use together. Any thread. */
 final class AccountUse {
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger subscriptions = new AtomicInteger();
 
     void connections(int more) {
         connections.addAndGet(more);
     }
 
-    void subscriptions(int more) {
-        subscriptions.addAndGet(more);
-    }
-
     int connections() {
         return connections.get();
-    }
-
-    int subscriptions() {
-        return subscriptions.get();
     }
 }

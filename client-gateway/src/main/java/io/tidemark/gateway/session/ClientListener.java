@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -54,6 +55,7 @@ public final class ClientListener implements AutoCloseable {
     private final SessionSetup setup;
     private final List<AtomicReference<Doorway>> doorways = new ArrayList<>();
     private final List<Channel> accepting = new ArrayList<>();
+    private final Map<ClientSession, CompletableFuture<Void>> farewells = new ConcurrentHashMap<>();
     private final AtomicBoolean isMakingRoom = new AtomicBoolean();
 
     /** Starts the event loops; nothing is accepted yet. */
@@ -242,6 +244,12 @@ public final class ClientListener implements AutoCloseable {
         all.subList(0, surplus).forEach(ClientSession::tooMany);
         for (ClientSession session : all.subList(surplus, all.size())) {
             session.settingsChanged(judgesOtherwise);
+            doors.stream()
+                    .filter(session::cameThrough)
+                    .forEach(door -> door.checkPins(session.channel(), () -> {
+                        LOG.info("{} - Certificate isn't pinned any more", session);
+                        session.close(CloseReason.TLS_HANDSHAKE);
+                    }));
         }
     }
 
@@ -272,8 +280,18 @@ public final class ClientListener implements AutoCloseable {
         long step = left.isEmpty() ? 0 : Math.min(1000, millis / left.size());
         long at = graceMillis;
         for (ClientSession session : left) {
-            group.next().schedule(() -> session.close(CloseReason.SERVER_SHUTDOWN), at, TimeUnit.MILLISECONDS);
+            group.next().schedule(() -> dismiss(session), at, TimeUnit.MILLISECONDS);
             at += step;
+        }
+    }
+
+    private void dismiss(ClientSession session) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        if (farewells.putIfAbsent(session, over) == null) {
+            session.dismiss(() -> {
+                farewells.remove(session);
+                over.complete(null);
+            });
         }
     }
 
@@ -281,6 +299,12 @@ public final class ClientListener implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
+        setup.sessions().all().stream()
+                .filter(session -> session.leaf() == null)
+                .forEach(this::dismiss);
+        CompletableFuture.allOf(farewells.values().toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, Farewell.LONGEST.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         setup.sessions().all().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));
         group.shutdownGracefully(50, 2000, TimeUnit.MILLISECONDS).syncUninterruptibly();
     }

@@ -5,9 +5,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.session.SessionOutput.Fill;
 import io.tidemark.gateway.session.SessionOutput.News;
 import io.tidemark.gateway.subject.Burst;
@@ -15,17 +14,16 @@ import io.tidemark.gateway.subject.Congestion;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.MessageTrace;
 import io.tidemark.gateway.subject.Receiver;
+import io.tidemark.gateway.subject.StandIn;
 import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.NatsDecoder;
 import io.tidemark.gateway.wire.ProtocolError;
 import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.storage.Bytes;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * One connection: its life, what it reads, and what it is sent. Owned by its event loop but for {@link #deliver}, which any
  * publisher's thread calls, and what monitoring reads.
  */
-final class ClientSession extends ChannelInboundHandlerAdapter implements Receiver {
+final class ClientSession extends ChannelInboundHandlerAdapter implements Receiver.Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
     /** Servers show JWTs, and name many queue groups. */
     private static final int LEAF_CONTROL_LINE = 64 << 10;
@@ -64,6 +62,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     private final @Nullable HubVisit visit;
 
     private volatile @Nullable CloseReason closed;
+    private volatile @Nullable Farewell farewell;
     private boolean toldConnectInfo;
     private boolean decoding;
     private final Deque<ByteBuffer> unread = new ArrayDeque<>(1);
@@ -81,11 +80,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         this.loop = loop;
         this.setup = setup;
         output = new SessionOutput(
-                channel,
-                loop,
-                setup.limits(),
-                setup.memory().outputs(),
-                () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
+                channel, loop, setup.limits(), setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
         admission = new Admission(id, channel, loop.eventLoop(), setup, doorway);
         decoder = admission.isOfLeafs()
                 ? NatsDecoder.ofLeafs(
@@ -104,8 +99,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         leaf = admission.isOfLeafs()
                 ? new LeafConnection(this, client, publishing, speaker, output, loop, setup, visit)
                 : null;
-        description =
-                new SessionDescription(id, channel, admission.label(), client, stats, output, subscriptions, setup);
+        description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
     }
 
     long id() {
@@ -126,6 +120,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
 
     Channel channel() {
         return channel;
+    }
+
+    boolean cameThrough(Door door) {
+        return visit == null && admission.type() == door.type();
     }
 
     SessionStats stats() {
@@ -173,31 +171,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         end(CloseReason.CLIENT_CLOSED);
+        output.drop();
+        setup.sessions().drained(this);
         context.fireChannelInactive();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause.getCause() instanceof SSLException || cause instanceof SSLException) {
-            LOG.error("{} - TLS handshake error: {}", this, reason(cause));
-            end(CloseReason.TLS_HANDSHAKE);
-        } else if (cause instanceof DecoderException) {
-            // Anybody can send what is no WebSocket frame: that is worth one line.
-            LOG.error("{} - {}", this, cause.getMessage());
-            end(CloseReason.PARSE_ERROR);
-        } else if (!(cause instanceof IOException)) {
-            LOG.error("session failed cid={}", id, cause);
-        }
-        end(CloseReason.READ_ERROR);
+        end(ConnectionFailure.report(this, cause));
         channel.close();
-    }
-
-    /** What came instead of a handshake isn't shown: it may be a CONNECT with its password. */
-    private static String reason(Throwable cause) {
-        Throwable reason = cause.getCause() instanceof SSLException inner ? inner : cause;
-        return reason instanceof NotSslRecordException
-                ? "first record does not look like a TLS handshake"
-                : String.valueOf(reason.getMessage());
     }
 
     boolean isClosed() {
@@ -234,15 +216,36 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
             output.drop();
             channel.close();
         } else {
-            output.closeWhenWritten();
+            setup.sessions().draining(this);
+            output.endWhenWritten(channel::close);
             loop.schedule(channel::close, setup.limits().times().writeDeadline().toNanos());
         }
+    }
+
+    /** Closes it because the node ends: by a {@link Farewell} where the client can go to another node. Any thread. */
+    void dismiss(Runnable done) {
+        loop.execute(() -> {
+            if (closed == null && leaf == null && login.isIn() && setup.router().hasOtherNodes()) {
+                Farewell begun = new Farewell(
+                        this,
+                        loop,
+                        new StandIn(
+                                setup.router(), client.account(), setup.memory().outputs()));
+                farewell = begun;
+                begun.begin(output, done);
+            } else {
+                close(CloseReason.SERVER_SHUTDOWN);
+                done.run();
+            }
+        });
     }
 
     /** Closes it as too slow; {@code done} is called when it holds nothing any more. Any thread. */
     void closeToMakeRoom(Runnable done) {
         loop.execute(() -> {
             close(CloseReason.SLOW_CONSUMER_PENDING);
+            output.drop();
+            channel.close();
             done.run();
         });
     }
@@ -252,10 +255,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         loop.execute(() -> fail("maximum connections exceeded", CloseReason.TOO_MANY_CONNECTIONS));
     }
 
-    private void end(CloseReason reason) {
+    private void end(CloseReason cause) {
         if (closed != null) {
             return;
         }
+        CloseReason reason = farewell == null ? cause : CloseReason.SERVER_SHUTDOWN;
         SessionInfo last = describe(reason);
         closed = reason;
         LOG.debug("{} - Client connection closed: {}", this, reason.text());
@@ -267,9 +271,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
             leaf.ended();
         }
         client.leaveAccount();
-        if (reason == CloseReason.CLIENT_CLOSED || reason == CloseReason.READ_ERROR) {
-            output.drop();
-        }
+
         setup.sessions().remove(this, last, reason);
         if (!decoding) {
             decodeUnread();
@@ -329,6 +331,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
             ping();
         } else if (op instanceof ClientOp.Subscribe subscribe) {
             subscriptions.subscribe(subscribe);
+            if (farewell != null) {
+                farewell.subscribed();
+            }
         } else if (op instanceof ClientOp.Unsubscribe unsubscribe) {
             subscriptions.unsubscribe(unsubscribe);
         } else if (op instanceof ClientOp.Connect connect) {
@@ -449,7 +454,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     }
 
     @Override
-    public boolean deliver(Subscription subscription, Message message) {
+    public boolean deliver(Subscription subscription, String to, Message message) {
         Bytes headers = client.options().delivery().headers() ? message.headers() : Bytes.EMPTY;
         int size = headers.size() + message.payload().size();
         Fill fill;
@@ -457,7 +462,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         boolean last;
         synchronized (output) {
             if (output.isShut() || !subscription.count()) {
-                return false;
+                return farewell != null && farewell.keep(subscription, to, message);
             }
             fill = output.message(message, subscription.sid(), headers);
             news = output.news();

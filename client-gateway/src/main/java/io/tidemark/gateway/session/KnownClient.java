@@ -94,13 +94,6 @@ final class KnownClient {
         }
     }
 
-    /** So many subscriptions more count for the account. On the event loop. */
-    void countSubscriptions(int more) {
-        if (use != null) {
-            use.subscriptions(more);
-        }
-    }
-
     /** True where the account has more connections than it may. On the event loop. */
     boolean isOneTooMany() {
         return account.maxConnections() >= 0 && use != null && use.connections() > account.maxConnections();
@@ -112,7 +105,7 @@ final class KnownClient {
         long own = Objects.requireNonNull(user).bounds().maxSubscriptions();
         return (max <= 0 || present < max)
                 && (own < 0 || present < own)
-                && (account.maxSubscriptions() < 0 || use == null || use.subscriptions() < account.maxSubscriptions())
+                && (account.maxSubscriptions() < 0 || present < account.maxSubscriptions())
                 && setup.router().hasRoom();
     }
 

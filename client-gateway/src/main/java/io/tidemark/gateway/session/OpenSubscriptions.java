@@ -3,7 +3,7 @@ package io.tidemark.gateway.session;
 import io.tidemark.gateway.session.SessionInfo.SubscriptionInfo;
 import io.tidemark.gateway.subject.Subscription;
 import java.util.Collection;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** An open connection's subscriptions, as they are when they are looked at. Any thread. */
 record OpenSubscriptions(Collection<Subscription> all) implements SessionInfo.Subscriptions {
@@ -13,8 +13,8 @@ record OpenSubscriptions(Collection<Subscription> all) implements SessionInfo.Su
     }
 
     @Override
-    public List<SubscriptionInfo> list() {
-        return all.stream().map(OpenSubscriptions::describe).toList();
+    public Stream<SubscriptionInfo> stream() {
+        return all.stream().map(OpenSubscriptions::describe);
     }
 
     static SubscriptionInfo describe(Subscription subscription) {

@@ -123,6 +123,12 @@ final class Publishing implements Publisher {
     @Override
     public boolean ask(InternalService service, String account, Message request) {
         loop.serviceOffered();
+        if (!request.reply().isEmpty() && request.subject().contains(".CONSUMER.MSG.NEXT.")) {
+            Subscription inbox = router.ownSubscription(client.routes(), request.reply(), receiver);
+            if (inbox != null) {
+                inbox.pulled();
+            }
+        }
         return service.offer(new InternalService.Request(
                 request, new InternalService.Requester(account, client.userName(), id, loop.number())));
     }

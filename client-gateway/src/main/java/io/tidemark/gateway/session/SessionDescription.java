@@ -1,18 +1,20 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 import java.net.InetSocketAddress;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** One connection as monitoring and the log show it. Any thread: what changes meanwhile may be a little old. */
 final class SessionDescription {
     private final long id;
     private final Channel channel;
-    private final String label;
+    private final Admission admission;
     private final KnownClient client;
     private final SessionStats stats;
     private final SessionOutput output;
@@ -20,11 +22,10 @@ final class SessionDescription {
     private final SessionSetup setup;
     private final long startedAtMillis;
 
-    /** {@code label} stands before the connection's number in the log. */
     SessionDescription(
             long id,
             Channel channel,
-            String label,
+            Admission admission,
             KnownClient client,
             SessionStats stats,
             SessionOutput output,
@@ -32,7 +33,7 @@ final class SessionDescription {
             SessionSetup setup) {
         this.id = id;
         this.channel = channel;
-        this.label = label;
+        this.admission = admission;
         this.client = client;
         this.stats = stats;
         this.output = output;
@@ -61,7 +62,17 @@ final class SessionDescription {
                 client.account(),
                 reason == null
                         ? new OpenSubscriptions(subscriptions.all())
-                        : ClosedSubscriptions.of(subscriptions.all()));
+                        : ClosedSubscriptions.of(subscriptions.all()),
+                transport());
+    }
+
+    private SessionInfo.Transport transport() {
+        SslHandler encrypted = channel.pipeline().get(SslHandler.class);
+        if (encrypted == null || !encrypted.handshakeFuture().isSuccess()) {
+            return new SessionInfo.Transport(admission.type(), "", "");
+        }
+        SSLSession tls = encrypted.engine().getSession();
+        return new SessionInfo.Transport(admission.type(), tls.getProtocol().replace("TLSv", ""), tls.getCipherSuite());
     }
 
     /** As log lines begin: where from, which connection, and once that is known, what it is and for whom. */
@@ -69,7 +80,7 @@ final class SessionDescription {
     public String toString() {
         String user = client.userName();
         String software = client.user() == null ? "" : software(client.options().software());
-        return address() + ":" + port() + " - " + label + ":" + id
+        return address() + ":" + port() + " - " + admission.label() + ":" + id
                 + (software.isEmpty() ? "" : " - " + ProtocolTrace.quoted(software))
                 + (user.isEmpty() ? "" : " - " + ProtocolTrace.quoted(client.account() + "/user:" + user));
     }

@@ -1,7 +1,9 @@
 package io.tidemark.gateway.session;
 
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A connection as monitoring shows it. Times are milliseconds since the epoch.
@@ -25,12 +27,25 @@ public record SessionInfo(
         ClientSoftware software,
         String user,
         String account,
-        Subscriptions subscriptions) {
+        Subscriptions subscriptions,
+        Transport transport) {
+    /** How the client is connected. The TLS version, such as {@code 1.3}, and the cipher suite are empty without TLS. */
+    public record Transport(ConnectionType connection, String tlsVersion, String tlsCipher) {
+        /** The kind of client, as pages and events name it. */
+        public String type() {
+            return connection == ConnectionType.WEBSOCKET ? "websocket" : "nats";
+        }
+    }
+
     /** What it subscribes to; read only where somebody wants to see it. */
     public interface Subscriptions {
         int count();
 
-        List<SubscriptionInfo> list();
+        Stream<SubscriptionInfo> stream();
+
+        default List<SubscriptionInfo> list() {
+            return stream().toList();
+        }
     }
 
     /** What went through it; {@code in} is from the client. */

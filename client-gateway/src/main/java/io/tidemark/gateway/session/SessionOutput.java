@@ -2,8 +2,8 @@ package io.tidemark.gateway.session;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.memory.SharedArrays;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.wire.NatsEncoder;
 import io.tidemark.gateway.wire.WireText;
@@ -45,6 +45,13 @@ final class SessionOutput {
     private boolean hasFilled;
 
     private final HeapBudget.Meter meter;
+    private final SharedArrays payloads;
+
+    /** The arrays of the large payloads in {@link #sealed}, in order. */
+    private final Deque<byte[]> shared = new ArrayDeque<>(0);
+
+    /** The pending bytes that lie in {@link #shared}, which the meter leaves out. */
+    private long sharedBytes;
 
     private volatile long pending;
 
@@ -52,15 +59,16 @@ final class SessionOutput {
     private long writing;
     private long written;
     private boolean watched;
-    private boolean closing;
+    private @Nullable Runnable ending;
     private boolean flushing;
 
-    SessionOutput(Channel channel, GatewayLoop loop, SessionLimits limits, HeapBudget.Share memory, Runnable onStuck) {
+    SessionOutput(Channel channel, GatewayLoop loop, SessionLimits limits, HeapBudget memory, Runnable onStuck) {
         this.channel = channel;
         this.loop = loop;
         this.maxPendingBytes = limits.maxPendingBytes();
         this.writeDeadlineNanos = limits.times().writeDeadline().toNanos();
-        this.meter = memory.meter();
+        this.meter = memory.outputs().meter();
+        this.payloads = memory.payloads();
         this.onStuck = onStuck;
     }
 
@@ -116,6 +124,9 @@ final class SessionOutput {
         int head = out.size() - before;
         seal();
         sealed.addLast(payload);
+        shared.addLast(payload.array());
+        sharedBytes += payload.size();
+        payloads.hold(payload.array());
         NatsEncoder.lineEnd(open());
         return added(head + payload.size() + open().size());
     }
@@ -163,7 +174,7 @@ final class SessionOutput {
     @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock only
     private Fill added(int bytes) {
         pending += bytes;
-        meter.holds(pending);
+        meter.holds(pending - sharedBytes);
         if (open().size() >= MAX_CAPACITY) {
             seal();
             hasFilled = true;
@@ -220,9 +231,9 @@ final class SessionOutput {
         }
     }
 
-    /** Closes the connection once all has left. */
-    void closeWhenWritten() {
-        closing = true;
+    /** Takes nothing from now on, and runs {@code end} once all has left. */
+    void endWhenWritten(Runnable end) {
+        ending = end;
         shut();
         flush();
         endIfWritten();
@@ -232,6 +243,9 @@ final class SessionOutput {
     synchronized void drop() {
         shut = true;
         sealed.clear();
+        shared.forEach(payloads::release);
+        shared.clear();
+        sharedBytes = 0;
         open = null;
         pending = 0;
         meter.holds(0);
@@ -245,9 +259,18 @@ final class SessionOutput {
         Bytes next = sealed.pollFirst();
         if (next == null) {
             announced = false;
-        } else if (next.size() > MAX_CAPACITY * 2) {
+            return null;
+        }
+        boolean isWhole = next.size() <= MAX_CAPACITY * 2;
+        if (!isWhole) {
             sealed.addFirst(next.slice(MAX_CAPACITY, next.size()));
             next = next.slice(0, MAX_CAPACITY);
+        }
+        if (next.array() == shared.peekFirst()) {
+            sharedBytes -= next.size();
+            if (isWhole) {
+                payloads.release(shared.removeFirst());
+            }
         }
         return next;
     }
@@ -267,15 +290,16 @@ final class SessionOutput {
         written++;
         synchronized (this) {
             pending = Math.max(0, pending - bytes);
-            meter.holds(pending);
+            meter.holds(pending - sharedBytes);
         }
         endIfWritten();
     }
 
     private void endIfWritten() {
-        if (closing && written == writing && pending == 0) {
-            closing = false;
-            channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
+        Runnable end = ending;
+        if (end != null && written == writing && pending == 0) {
+            ending = null;
+            channel.writeAndFlush(channel.alloc().buffer(0)).addListener(sent -> end.run());
         }
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.SubjectRules;
 import io.tidemark.gateway.subject.Receiver;
+import io.tidemark.gateway.subject.StandIn;
 import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.stream.model.Subject;
@@ -49,7 +50,7 @@ final class SessionSubscriptions {
         String subject = wanted.subject();
         String queue = wanted.queue();
         SubjectRules rules = client.subscribing();
-        if (queue.equals("_sys_") || !rules.permitsSubscription(subject, queue)) {
+        if (queue.equals(StandIn.QUEUE) || !rules.permitsSubscription(subject, queue)) {
             speaker.error(
                     violation(subject, queue),
                     "Subscription Violation - Subject " + Speaker.quoted(subject)
@@ -81,7 +82,7 @@ final class SessionSubscriptions {
             boolean filtered = rules.mustFilter(subject, queue);
             Subscription subscription = new Subscription(receiver, subject, queue, wanted.sid(), filtered);
             bySid.put(wanted.sid(), subscription);
-            client.countSubscriptions(1);
+
             setup.router().subscribe(client.routes().account(), subscription);
         }
         speaker.ok();
@@ -109,7 +110,7 @@ final class SessionSubscriptions {
     /** Takes a subscription that is over out of the account's interest. */
     void forget(Subscription subscription) {
         if (bySid.remove(subscription.sidText(), subscription)) {
-            client.countSubscriptions(-1);
+
             setup.router().unsubscribe(client.routes().account(), subscription);
         }
     }
@@ -143,7 +144,7 @@ final class SessionSubscriptions {
             List<Subscription> gone = List.copyOf(bySid.values());
             gone.forEach(this::end);
             removeInSteps(client.routes().account(), gone.iterator());
-            client.countSubscriptions(-gone.size());
+
             bySid.clear();
         }
     }

@@ -11,10 +11,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,9 @@ public final class Sessions {
     /** Connections of leaf nodes: they aren't clients. */
     private final Map<Long, ClientSession> leafs = new ConcurrentHashMap<>();
 
+    /** Sessions that have ended, and whose output is still being written. */
+    private final Set<ClientSession> draining = ConcurrentHashMap.newKeySet();
+
     private final Map<String, AccountUse> byAccount = new ConcurrentHashMap<>();
     private final Deque<SessionInfo> closed = new ArrayDeque<>();
     private final AtomicLong lastId = new AtomicLong();
@@ -34,6 +39,7 @@ public final class Sessions {
     private final LongAdder closedBytesIn = new LongAdder();
     private final LongAdder closedMessagesOut = new LongAdder();
     private final LongAdder closedBytesOut = new LongAdder();
+    private final LongAdder closedStalls = new LongAdder();
     private final LongAdder slowConsumers = new LongAdder();
     private final LongAdder staleConnections = new LongAdder();
     private volatile ServerInfo info;
@@ -79,6 +85,7 @@ public final class Sessions {
         closedBytesIn.add(last.traffic().bytesIn());
         closedMessagesOut.add(last.traffic().messagesOut());
         closedBytesOut.add(last.traffic().bytesOut());
+        closedStalls.add(last.traffic().stalls());
         switch (reason) {
             case SLOW_CONSUMER_PENDING, SLOW_CONSUMER_DEADLINE -> slowConsumers.increment();
             case STALE -> staleConnections.increment();
@@ -90,6 +97,14 @@ public final class Sessions {
                 closed.removeFirst();
             }
         }
+    }
+
+    void draining(ClientSession session) {
+        draining.add(session);
+    }
+
+    void drained(ClientSession session) {
+        draining.remove(session);
     }
 
     public int count() {
@@ -153,14 +168,16 @@ public final class Sessions {
         long bytesIn = closedBytesIn.sum();
         long messagesOut = closedMessagesOut.sum();
         long bytesOut = closedBytesOut.sum();
+        long stalls = closedStalls.sum();
         for (ClientSession session : open.values()) {
             SessionStats stats = session.stats();
             messagesIn += stats.messagesIn;
             bytesIn += stats.bytesIn;
             messagesOut += stats.messagesOut;
             bytesOut += stats.bytesOut;
+            stalls += stats.stalls;
         }
-        return new SessionInfo.Traffic(messagesIn, bytesIn, messagesOut, bytesOut, 0);
+        return new SessionInfo.Traffic(messagesIn, bytesIn, messagesOut, bytesOut, stalls);
     }
 
     /** The open ones, in no order. */
@@ -199,7 +216,7 @@ public final class Sessions {
 
     /** Closes the connection that most waits for, and calls {@code done}, on any thread, when its memory is free. */
     void closeFullest(Runnable done) {
-        open.values().stream()
+        Stream.concat(all().stream(), draining.stream())
                 .max(Comparator.comparingLong(ClientSession::pendingBytes))
                 .ifPresentOrElse(session -> session.closeToMakeRoom(done), done);
     }
