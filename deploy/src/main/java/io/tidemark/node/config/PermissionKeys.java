@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What a user may publish, subscribe to, and answer. */
 final class PermissionKeys {
+    private static final Responses DEFAULT_RESPONSES = new Responses(1, Duration.ofMinutes(2));
+
     private PermissionKeys() {}
 
     private static final class PermissionsDraft {
@@ -36,8 +38,8 @@ final class PermissionKeys {
     }
 
     private static final class ResponsesDraft {
-        int max = 1;
-        Duration expires = Duration.ofMinutes(2);
+        int max;
+        Duration expires = Duration.ZERO;
     }
 
     static Permissions read(Cell cell) {
@@ -57,8 +59,10 @@ final class PermissionKeys {
                                         "",
                                         (parts, value) -> parts.responses = responses(value))))
                 .read(cell, draft);
-        if (draft.responses != null && draft.publish == null) {
-            draft.publish = new SubjectPermission(List.of(), List.of());
+        SubjectPermission publish = draft.publish;
+        if (draft.responses != null && (publish == null || publish.allow() == null)) {
+            // A user who may answer publishes nothing else, unless it is allowed by name.
+            draft.publish = new SubjectPermission(List.of(), publish == null ? List.of() : publish.deny());
         }
         return new Permissions(draft.publish, draft.subscribe, draft.responses);
     }
@@ -96,7 +100,7 @@ final class PermissionKeys {
 
     private static @Nullable Responses responses(Cell cell) {
         if (cell.value() instanceof BoolValue bool) {
-            return bool.value() ? new Responses(1, Duration.ofMinutes(2)) : null;
+            return bool.value() ? DEFAULT_RESPONSES : null;
         }
         ResponsesDraft draft = new ResponsesDraft();
         new Block<ResponsesDraft>(
@@ -113,6 +117,8 @@ final class PermissionKeys {
                                         "",
                                         (parts, value) -> parts.expires = value.duration())))
                 .read(cell, draft);
-        return new Responses(draft.max, draft.expires);
+        return new Responses(
+                draft.max == 0 ? DEFAULT_RESPONSES.max() : draft.max,
+                draft.expires.isZero() ? DEFAULT_RESPONSES.expires() : draft.expires);
     }
 }
