@@ -52,13 +52,9 @@ final class SystemAccount implements SessionListener, AutoCloseable {
                 facts.serverId(),
                 config.client().host(),
                 cluster == null ? "" : cluster.name(),
-                "");
-        SystemMessages messages = new SystemMessages(
-                gateway,
-                server,
-                config.authorization().systemAccount(),
-                config.jetStream().enabled(),
-                use);
+                config.jetStream().domain());
+        SystemMessages messages =
+                new SystemMessages(gateway, server, config.authorization().systemAccount(), config.jetStream(), use);
         SystemRequests requests = new SystemRequests(gateway, messages, pages, threads, reload);
         SystemEvents events = new SystemEvents(messages, use);
         requests.start();
@@ -94,8 +90,7 @@ final class SystemAccount implements SessionListener, AutoCloseable {
         Parts all = parts;
         if (all != null) {
             all.messages.publish(
-                    "$SYS.SERVER." + all.messages.serverId() + "." + how,
-                    () -> Json.object(json -> json.object("server", all.messages::server)));
+                    "$SYS.SERVER." + all.messages.serverId() + "." + how, () -> Json.object(all.messages::server));
         }
     }
 

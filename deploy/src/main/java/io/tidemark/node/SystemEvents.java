@@ -48,7 +48,11 @@ final class SystemEvents {
     }
 
     private Bytes connect(SessionInfo session) {
-        return SystemEventJson.connected(messages.event(), messages::server, client(session));
+        return SystemEventJson.connected(
+                messages.event(),
+                messages::server,
+                client(session),
+                session.transport().type());
     }
 
     private Bytes disconnect(SessionInfo session) {
@@ -57,6 +61,7 @@ final class SystemEvents {
                 messages.event(),
                 messages::server,
                 client(session),
+                session.transport().type(),
                 new Ended(
                         nanos(session.stoppedAtMillis()),
                         session.rttNanos(),

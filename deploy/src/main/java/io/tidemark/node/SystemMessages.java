@@ -7,8 +7,11 @@ import io.tidemark.gateway.json.AdvisoryJson.Event;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.SystemEventJson;
 import io.tidemark.node.AccountTraffic.Use;
+import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.Bytes;
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,15 +24,20 @@ final class SystemMessages {
     private final Gateway gateway;
     private final ServerIdentity server;
     private final String account;
-    private final boolean hasJetStream;
+    private final NodeConfig.JetStream jetStream;
     private final AccountTraffic use;
     private final AtomicLong sequence = new AtomicLong();
 
-    SystemMessages(Gateway gateway, ServerIdentity server, String account, boolean hasJetStream, AccountTraffic use) {
+    SystemMessages(
+            Gateway gateway,
+            ServerIdentity server,
+            String account,
+            NodeConfig.JetStream jetStream,
+            AccountTraffic use) {
         this.gateway = gateway;
         this.server = server;
         this.account = account;
-        this.hasJetStream = hasJetStream;
+        this.jetStream = jetStream;
         this.use = use;
     }
 
@@ -52,7 +60,8 @@ final class SystemMessages {
 
     /** The fields that name this server. */
     void server(Json json) {
-        server.write(json, hasJetStream, sequence.incrementAndGet(), nowNanos());
+        server.write(json, jetStream.enabled(), sequence.incrementAndGet(), nowNanos());
+        json.textsIfAny("tags", jetStream.tags());
     }
 
     /** The shortest answer there is: which server this is. */
@@ -62,12 +71,13 @@ final class SystemMessages {
     }
 
     /** False where a request's filters name other servers. */
-    boolean isMeant(Map<String, String> options) {
+    boolean isMeant(Map<String, String> options, List<String> tags) {
         boolean isExact = options.getOrDefault("exact_match", "").equals("true");
         return fits(options.get("server_name"), server.name(), isExact)
                 && fits(options.get("host"), server.host(), isExact)
                 && fits(options.get("cluster"), server.clusterName(), isExact)
-                && fits(options.get("domain"), server.domain(), true);
+                && fits(options.get("domain"), server.domain(), true)
+                && tags.stream().allMatch(tag -> jetStream.tags().contains(tag.toLowerCase(Locale.ROOT)));
     }
 
     private static boolean fits(@org.jspecify.annotations.Nullable String wanted, String is, boolean isExact) {
@@ -78,9 +88,9 @@ final class SystemMessages {
         gateway.outbox().deliver(to, subject, null, subject, "", Bytes.EMPTY, payload);
     }
 
-    /** Says it in the system account, if somebody listens there. */
+    /** Says it in the system account, if a subscriber, a stream or an importing account takes it. */
     void publish(String subject, Supplier<Bytes> payload) {
-        if (gateway.outbox().hasInterest(account, subject, null)) {
+        if (gateway.outbox().isTaken(account, subject)) {
             gateway.outbox().publish(account, subject, payload.get());
         }
     }

@@ -112,16 +112,21 @@ final class SystemRequests {
 
     private void answer(String account, Message request) {
         String subject = request.subject();
-        Map<String, String> options = RequestOptionsJson.read(request.payload())
-                .orElseThrow(() -> new BadQueryException("the request isn't a JSON object"));
         if (subject.equals(DEBUG_SUBSCRIBERS)) {
             messages.reply(account, request.reply(), Bytes.utf8(Long.toString(subscribers(request.payload()))));
-        } else if (!account.equals(messages.account())) {
+            return;
+        }
+        Map<String, String> options = RequestOptionsJson.read(request.payload())
+                .orElseThrow(() -> new BadQueryException("the request isn't a JSON object"));
+        if (!messages.isMeant(options, RequestOptionsJson.tags(request.payload()))) {
+            return;
+        }
+        if (!account.equals(messages.account())) {
             ofAccount(account, request, account, last(subject), options);
         } else if (subject.startsWith(ACCOUNT)) {
             String wanted = subject.substring(ACCOUNT.length(), subject.lastIndexOf('.'));
             ofAccount(account, request, wanted.equals("PING") ? "" : wanted, last(subject), options);
-        } else if (messages.isMeant(options)) {
+        } else {
             ofServer(request, subject.equals(SERVER + "PING") ? "STATSZ" : last(subject), options);
         }
     }
@@ -187,7 +192,9 @@ final class SystemRequests {
     private void ofAccount(String from, Message request, String wanted, String name, Map<String, String> options) {
         Map<String, String> limited = new HashMap<>(options);
         if (!wanted.isEmpty()) {
+            // Pages take the account under either name.
             limited.put("account", wanted);
+            limited.put("acc", wanted);
         }
         switch (name) {
             case "CONNZ", "SUBSZ", "LEAFZ" -> {
@@ -219,7 +226,7 @@ final class SystemRequests {
         String[] wanted = payload.utf8().strip().split("\\s+", 2);
         return gateway.sessions().open().stream()
                 .filter(session -> session.account().equals(messages.account()))
-                .flatMap(session -> session.subscriptions().list().stream())
+                .flatMap(session -> session.subscriptions().stream())
                 .filter(subscription -> SubjectFilter.of(subscription.subject()).matches(wanted[0])
                         && (wanted.length < 2 || subscription.queue().equals(wanted[1])))
                 .count();

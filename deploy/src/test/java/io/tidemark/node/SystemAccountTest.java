@@ -75,6 +75,9 @@ class SystemAccountTest {
                     .doesNotContain("\"acc\":\"$SYS\"");
             assertThat(other.request("$SYS.REQ.SERVER.PING.CONNZ", "{\"account\":\"$SYS\"}"))
                     .contains("\"num_connections\":1");
+            assertThat(other.request("$SYS.REQ.SERVER.PING.CONNZ", "{\"acc\":\"$SYS\",\"auth\":true}"))
+                    .contains("\"account\":\"B\"")
+                    .doesNotContain("$SYS");
             assertThat(operator.request("$SYS.REQ.ACCOUNT.B.CONNZ", "")).contains("\"num_connections\":1");
             assertThat(operator.request("$SYS.REQ.ACCOUNT.B.INFO", ""))
                     .contains("\"account_name\":\"B\"", "\"client_connections\":1", "\"jetstream_enabled\":false");

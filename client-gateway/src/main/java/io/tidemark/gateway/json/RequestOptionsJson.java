@@ -2,6 +2,7 @@ package io.tidemark.gateway.json;
 
 import io.tidemark.storage.Bytes;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,5 +26,12 @@ public final class RequestOptionsJson {
         } catch (JsonProblem notJson) {
             return Optional.empty();
         }
+    }
+
+    /** The tags that a server must have to answer the request. */
+    public static List<String> tags(Bytes body) {
+        return body.isEmpty()
+                ? List.of()
+                : JsonObject.read(body.toArray()).orElse(JsonObject.EMPTY).texts("tags");
     }
 }

@@ -22,19 +22,24 @@ public final class SystemEventJson {
             String reason) {}
 
     /** @param server writes the fields that name the server */
-    public static Bytes connected(Event event, Consumer<Json> server, ClientView client) {
+    public static Bytes connected(Event event, Consumer<Json> server, ClientView client, String clientType) {
         return Json.object(json -> begin(json, "client_connect", event, server)
-                .object("client", fields -> writeClient(fields, client, 0, 0)));
+                .object("client", fields -> writeClient(fields, client, clientType, 0, 0)));
     }
 
     /** A client's connection has ended, or the client couldn't log in. */
-    public static Bytes disconnected(Event event, Consumer<Json> server, ClientView client, Ended ended) {
+    public static Bytes disconnected(
+            Event event, Consumer<Json> server, ClientView client, String clientType, Ended ended) {
         return Json.object(json -> begin(json, "client_disconnect", event, server)
-                .object("client", fields -> writeClient(fields, client, ended.rttNanos(), ended.stoppedAtNanos()))
-                .object("sent", sent -> sent.number("msgs", ended.messagesOut()).number("bytes", ended.bytesOut()))
+                .object(
+                        "client",
+                        fields -> writeClient(fields, client, clientType, ended.rttNanos(), ended.stoppedAtNanos()))
+
+                // Both as the client sees them.
+                .object("sent", sent -> sent.number("msgs", ended.messagesIn()).number("bytes", ended.bytesIn()))
                 .object(
                         "received",
-                        got -> got.number("msgs", ended.messagesIn()).number("bytes", ended.bytesIn()))
+                        got -> got.number("msgs", ended.messagesOut()).number("bytes", ended.bytesOut()))
                 .text("reason", ended.reason()));
     }
 
@@ -50,7 +55,8 @@ public final class SystemEventJson {
                 .object("server", server);
     }
 
-    private static void writeClient(Json json, ClientView client, long rttNanos, long stoppedAtNanos) {
+    private static void writeClient(
+            Json json, ClientView client, String clientType, long rttNanos, long stoppedAtNanos) {
         json.time("start", client.startNanos())
                 .textIfAny("host", client.host())
                 .number("id", client.id())
@@ -63,6 +69,6 @@ public final class SystemEventJson {
                 .timeIfAny("stop", stoppedAtNanos)
                 .text("name_tag", client.account())
                 .text("kind", "Client")
-                .text("client_type", "nats");
+                .text("client_type", clientType);
     }
 }
