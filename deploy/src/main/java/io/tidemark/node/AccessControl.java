@@ -3,7 +3,6 @@ package io.tidemark.node;
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.InboxRequests;
 import io.tidemark.gateway.access.AccountRequests;
-import io.tidemark.gateway.access.AccountTokens;
 import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.Authenticator;
 import io.tidemark.gateway.access.Callout;
@@ -12,20 +11,15 @@ import io.tidemark.gateway.access.CalloutUsers;
 import io.tidemark.gateway.access.ConfiguredUsers;
 import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.PasswordChecks;
-import io.tidemark.gateway.access.SignedAccounts;
 import io.tidemark.gateway.access.SignedUsers;
 import io.tidemark.gateway.access.SignedUsers.Admittance;
-import io.tidemark.gateway.access.TokenDirectory;
-import io.tidemark.gateway.access.TokenRequests;
-import io.tidemark.gateway.access.TokenServer;
 import io.tidemark.gateway.access.UsersByDoor;
 import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.config.NodeConfig.Operators;
-import io.tidemark.node.config.NodeConfig.Resolver;
+import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which users may connect: those of the configuration, or those that an operator's accounts have signed. */
 final class AccessControl {
     private final PasswordChecks passwords = new PasswordChecks();
-    private final @Nullable SignedAccounts signed;
-    private final @Nullable TokenDirectory directory;
-    private final boolean allowDelete;
+    private final @Nullable AccountResolver resolver;
     private final CalloutService service;
     private @Nullable Rules rules;
     private @Nullable Authenticator judge;
@@ -49,30 +41,14 @@ final class AccessControl {
     AccessControl(NodeConfig config, NodeFacts facts) {
         service = service(config, facts);
         Operators operators = config.operators();
-        if (operators == null) {
-            signed = null;
-            directory = null;
-            allowDelete = false;
-            return;
-        }
-        Resolver resolver = operators.resolver();
-        allowDelete = resolver.allowDelete();
-        try {
-            directory =
-                    resolver.kind() == Resolver.Kind.DIRECTORY ? new TokenDirectory(Path.of(resolver.place())) : null;
-            AccountTokens preloaded = AccountTokens.of(operators.preloaded());
-            signed = SignedAccounts.of(
-                    operators.tokens(),
-                    directory != null
-                            ? directory.or(preloaded)
-                            : resolver.kind() == Resolver.Kind.URL
-                                    ? preloaded.or(new TokenServer(resolver.place()))
-                                    : preloaded);
-        } catch (IllegalArgumentException unusable) {
-            throw new ConfigException("error parsing operator JWT: " + unusable.getMessage());
-        } catch (UncheckedIOException failed) {
-            throw new ConfigException("resolver directory: " + failed.getMessage());
-        }
+        resolver = operators == null
+                ? null
+                : new AccountResolver(operators, config.authorization().systemAccount(), this::ask);
+    }
+
+    private CompletableFuture<Bytes> ask(
+            String account, String subject, Bytes headers, Bytes payload, Duration patience) {
+        return requests.ask(account, subject, headers, payload, patience);
     }
 
     private CalloutService service(NodeConfig config, NodeFacts facts) {
@@ -84,8 +60,7 @@ final class AccessControl {
                         .text("host", config.client().host())
                         .text("version", ApiLevel.SERVER_VERSION)
                         .textIfAny("cluster", cluster == null ? "" : cluster.name()),
-                (account, subject, headers, payload, patience) ->
-                        requests.ask(account, subject, headers, payload, patience),
+                this::ask,
                 AccessControl::now);
     }
 
@@ -127,9 +102,9 @@ final class AccessControl {
     private Authenticator newAuthenticator(NodeConfig config) {
         NodeConfig.Authorization authorization = config.authorization();
         Operators operators = config.operators();
-        if (signed != null && operators != null) {
+        if (resolver != null && operators != null) {
             return new SignedUsers(
-                    signed,
+                    resolver.accounts(),
                     new Admittance(
                             authorization.systemAccount(),
                             operators.pinnedAccounts(),
@@ -166,24 +141,26 @@ final class AccessControl {
     /** Joins the accounts that share subjects, and lets the system account keep the directory of accounts' JWTs, where there is one. */
     void serve(NodeConfig config, NodeFacts facts, Gateway gateway) {
         requests = new InboxRequests(gateway.router());
-        if (signed == null) {
+        if (resolver == null) {
             gateway.router().ways(config.authorization().ways());
         } else {
-            signed.onSharing(gateway.router()::ways);
+            resolver.serve(
+                    gateway,
+                    server -> server.text("name", facts.serverName())
+                            .text("host", config.client().host())
+                            .text("id", facts.serverId())
+                            .text("ver", ApiLevel.SERVER_VERSION)
+                            .flag("jetstream", config.jetStream().enabled()));
         }
-        if (signed != null && directory != null) {
-            gateway.serve(
-                    config.authorization().systemAccount(),
-                    new TokenRequests(
-                            directory,
-                            signed,
-                            allowDelete,
-                            server -> server.text("name", facts.serverName())
-                                    .text("host", config.client().host())
-                                    .text("id", facts.serverId())
-                                    .text("ver", ApiLevel.SERVER_VERSION)
-                                    .flag("jetstream", config.jetStream().enabled()),
-                            gateway::accountChanged));
+    }
+
+    /** From here on accounts are as this configuration describes them. */
+    void reload(NodeConfig config, Gateway gateway) {
+        Operators operators = config.operators();
+        if (resolver != null && operators != null) {
+            resolver.preload(operators.preloaded());
+        } else {
+            gateway.router().ways(config.authorization().ways());
         }
     }
 }

@@ -142,9 +142,13 @@ final class Backend implements AutoCloseable {
         }
     }
 
-    /** From here on there are these accounts. */
-    void reload(NodeConfig.Authorization authorization) {
-        store().ifPresent(stack -> stack.accounts().update(authorization));
+    /** From here on there are these accounts and routes. */
+    void reload(NodeConfig next) {
+        store().ifPresent(stack -> stack.accounts().update(next.authorization()));
+        NodeConfig.Cluster cluster = next.cluster();
+        if (routes != null && cluster != null) {
+            routes.seeds(cluster.routes());
+        }
     }
 
     /** The way to streams. */

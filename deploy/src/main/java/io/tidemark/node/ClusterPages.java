@@ -1,21 +1,24 @@
 package io.tidemark.node;
 
 import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.route.RouteTraffic;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.node.config.NodeConfig;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The other servers: {@code /routez}, and {@code /gatewayz}, of which there are none. */
 final class ClusterPages {
-    private final NodeConfig config;
+    private final Supplier<NodeConfig> config;
     private final NodeFacts facts;
     private final Supplier<@Nullable Backend> backend;
 
-    ClusterPages(NodeConfig config, NodeFacts facts, Supplier<@Nullable Backend> backend) {
+    ClusterPages(Supplier<NodeConfig> config, NodeFacts facts, Supplier<@Nullable Backend> backend) {
         this.config = config;
         this.facts = facts;
         this.backend = backend;
@@ -40,7 +43,7 @@ final class ClusterPages {
 
     /** {@code cluster} of {@code /varz}. */
     void configured(Json json) {
-        NodeConfig.Cluster cluster = config.cluster();
+        NodeConfig.Cluster cluster = config.get().cluster();
         if (cluster != null) {
             json.text("name", cluster.name())
                     .text("addr", cluster.listen().host())
@@ -66,11 +69,35 @@ final class ClusterPages {
                             .flag("is_configured", isConfigured(address))
                             .text("ip", colon < 0 ? address : address.substring(0, colon))
                             .number("port", colon < 0 ? 0 : Integer.parseInt(address.substring(colon + 1)));
+                    traffic(neighbour).ifPresent(traffic -> write(route, traffic));
                 });
     }
 
+    private Optional<RouteTraffic> traffic(Announcement neighbour) {
+        return Optional.ofNullable(backend.get()).flatMap(Backend::routes).flatMap(routes -> routes.traffic(neighbour));
+    }
+
+    private static void write(Json route, RouteTraffic traffic) {
+        Instant now = Instant.now();
+        route.text("start", traffic.start().toString())
+                .text("last_activity", now.minus(traffic.idle()).toString())
+                .textIfAny("rtt", traffic.rttNanos() == 0 ? "" : traffic.rttNanos() / 1000 + "µs")
+                .text("uptime", Uptime.of(Duration.between(traffic.start(), now)))
+                .text("idle", Uptime.of(traffic.idle()))
+                .number("pending_size", traffic.pendingBytes())
+                .number("in_msgs", traffic.received().messages())
+                .number("out_msgs", traffic.sent().messages())
+                .number("in_bytes", traffic.received().bytes())
+                .number("out_bytes", traffic.sent().bytes())
+                .number("subscriptions", traffic.subscriptions());
+    }
+
+    private static void write(Json json, RouteTraffic.Amount amount) {
+        json.number("msgs", amount.messages()).number("bytes", amount.bytes());
+    }
+
     private boolean isConfigured(String address) {
-        NodeConfig.Cluster cluster = config.cluster();
+        NodeConfig.Cluster cluster = config.get().cluster();
         return cluster != null && cluster.routes().stream().anyMatch(route -> route.endsWith(address));
     }
 
@@ -78,11 +105,14 @@ final class ClusterPages {
     void statszRoutes(Json json) {
         List<Announcement> neighbours = neighbours();
         if (!neighbours.isEmpty()) {
-            json.objects(
-                    "routes",
-                    neighbours,
-                    (route, neighbour) -> route.number("rid", neighbours.indexOf(neighbour) + 1)
-                            .text("name", neighbour.id().node()));
+            json.objects("routes", neighbours, (route, neighbour) -> {
+                route.number("rid", neighbours.indexOf(neighbour) + 1)
+                        .text("name", neighbour.id().node());
+                traffic(neighbour)
+                        .ifPresent(traffic -> route.object("sent", sent -> write(sent, traffic.sent()))
+                                .object("received", received -> write(received, traffic.received()))
+                                .number("pending", traffic.pendingBytes()));
+            });
         }
     }
 

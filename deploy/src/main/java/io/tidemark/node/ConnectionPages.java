@@ -15,7 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Clients and their subscriptions: {@code /connz} and {@code /subsz}. */
 final class ConnectionPages {
@@ -36,6 +38,7 @@ final class ConnectionPages {
         all.removeIf(session -> cid != 0 && session.id() != cid
                 || !account.isEmpty() && !session.account().equals(account)
                 || !user.isEmpty() && !session.user().equals(user));
+        all.removeIf(listensTo(query.text("filter_subject"), account).negate());
         all.sort(order(query.text("sort"), state));
         List<SessionInfo> shown =
                 all.stream().skip(query.offset()).limit(query.limit()).toList();
@@ -46,6 +49,21 @@ final class ConnectionPages {
                 .number("offset", query.offset())
                 .number("limit", cid == 0 ? query.limit() : 1)
                 .objects("connections", shown, (row, session) -> connection(row, session, query));
+    }
+
+    private static Predicate<SessionInfo> listensTo(String filter, String account) {
+        if (filter.isEmpty() || filter.equals(">")) {
+            return session -> true;
+        }
+        if (account.isEmpty()) {
+            throw new BadQueryException("filter by subject only valid with account filtering");
+        }
+        if (!Subject.isValid(filter)) {
+            return session -> false;
+        }
+        Subject wanted = new Subject(filter);
+        return session -> session.subscriptions().stream()
+                .anyMatch(subscription -> wanted.overlaps(new Subject(subscription.subject())));
     }
 
     private List<SessionInfo> inState(String state, Query query) {
@@ -99,7 +117,7 @@ final class ConnectionPages {
         long end = isOpen ? System.currentTimeMillis() : session.stoppedAtMillis();
         json.number("cid", session.id())
                 .text("kind", "Client")
-                .text("type", "nats")
+                .text("type", session.transport().type())
                 .text("ip", session.address())
                 .number("port", session.port())
                 .text("start", time(session.startedAtMillis()))
@@ -119,7 +137,9 @@ final class ConnectionPages {
                 .number("subscriptions", session.subscriptions().count())
                 .textIfAny("name", session.software().name())
                 .textIfAny("lang", session.software().language())
-                .textIfAny("version", session.software().version());
+                .textIfAny("version", session.software().version())
+                .textIfAny("tls_version", session.transport().tlsVersion())
+                .textIfAny("tls_cipher_suite", session.transport().tlsCipher());
         if (query.flag("auth")) {
             String account = session.account().equals("$G") ? "" : session.account();
             json.textIfAny("authorized_user", session.user())
@@ -160,13 +180,18 @@ final class ConnectionPages {
         }
         String account = query.text("acc");
         boolean isListed = query.flag("subs");
-        List<Map.Entry<SessionInfo, SubscriptionInfo>> wanted =
-                isListed || !account.isEmpty() ? matching(account, test) : List.of();
+        List<SessionInfo> sessions = gateway.sessions().open().stream()
+                .filter(session -> account.isEmpty() || session.account().equals(account))
+                .sorted(Comparator.comparingLong(SessionInfo::id))
+                .toList();
+        long total = isListed || !account.isEmpty()
+                ? sessions.stream().mapToLong(session -> count(session, test)).sum()
+                : 0;
         json.text("server_id", facts.serverId())
                 .text("now", Instant.now().toString())
                 .number(
                         "num_subscriptions",
-                        account.isEmpty() ? gateway.router().subscriptionCount() : wanted.size())
+                        account.isEmpty() ? gateway.router().subscriptionCount() : total)
                 .number("num_cache", 0)
                 .number("num_inserts", 0)
                 .number("num_removes", 0)
@@ -174,13 +199,18 @@ final class ConnectionPages {
                 .number("cache_hit_rate", 0)
                 .number("max_fanout", 0)
                 .number("avg_fanout", 0)
-                .number("total", isListed ? wanted.size() : 0)
+                .number("total", isListed ? total : 0)
                 .number("offset", query.offset())
                 .number("limit", query.limit());
-        if (isListed && !wanted.isEmpty()) {
+        if (isListed && total > 0) {
             json.objects(
                     "subscriptions_list",
-                    wanted.stream().skip(query.offset()).limit(query.limit()).toList(),
+                    sessions.stream()
+                            .flatMap(session ->
+                                    matching(session, test).map(subscription -> Map.entry(session, subscription)))
+                            .skip(query.offset())
+                            .limit(query.limit())
+                            .toList(),
                     (row, entry) -> {
                         String owner = entry.getKey().account();
                         row.text("account", owner).text("account_tag", owner);
@@ -189,14 +219,16 @@ final class ConnectionPages {
         }
     }
 
-    private List<Map.Entry<SessionInfo, SubscriptionInfo>> matching(String account, String test) {
-        return gateway.sessions().open().stream()
-                .filter(session -> account.isEmpty() || session.account().equals(account))
-                .flatMap(session ->
-                        session.subscriptions().list().stream().map(subscription -> Map.entry(session, subscription)))
-                .filter(entry -> test.isEmpty()
-                        || SubjectFilter.of(entry.getValue().subject()).matches(test))
-                .toList();
+    private static long count(SessionInfo session, String test) {
+        return test.isEmpty()
+                ? session.subscriptions().count()
+                : matching(session, test).count();
+    }
+
+    private static Stream<SubscriptionInfo> matching(SessionInfo session, String test) {
+        return session.subscriptions().stream()
+                .filter(subscription -> test.isEmpty()
+                        || SubjectFilter.of(subscription.subject()).matches(test));
     }
 
     private static String time(long epochMillis) {

@@ -5,6 +5,7 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.node.Monitoring.Answer;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.Bytes;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -24,16 +25,17 @@ final class MonitoringPages {
      */
     MonitoringPages(
             Supplier<NodeConfig> configured,
+            Supplier<Instant> loadedAt,
             NodeFacts facts,
             Gateway gateway,
             AccountTraffic use,
             Supplier<@Nullable Backend> backend,
             Supplier<@Nullable Monitoring> monitoring) {
         NodeConfig config = configured.get();
-        ClusterPages cluster = new ClusterPages(config, facts, backend);
+        ClusterPages cluster = new ClusterPages(configured, facts, backend);
         ConnectionPages connections = new ConnectionPages(facts, gateway);
         jetStream = new JetStreamPages(config, facts, backend);
-        node = new NodePage(configured, facts, gateway, cluster, jetStream, use, monitoring);
+        node = new NodePage(configured, loadedAt, facts, gateway, cluster, jetStream, use, monitoring);
         accounts = new AccountPages(configured, facts, use);
         health = new HealthPage(backend);
         raft = new RaftPage(config, facts, backend);

@@ -15,6 +15,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ final class Node implements AutoCloseable {
 
     private final AccessControl access;
     private volatile NodeConfig config;
+    private volatile Instant loadedAt = Instant.now();
     private final Supplier<NodeConfig> reader;
     private final NodeFacts facts;
     private final PageThreads pageThreads = new PageThreads();
@@ -87,7 +89,8 @@ final class Node implements AutoCloseable {
         greet();
         checkPorts();
         AccountTraffic use = new AccountTraffic(gateway.sessions());
-        MonitoringPages pages = new MonitoringPages(this::config, facts, gateway, use, this::backend, () -> monitoring);
+        MonitoringPages pages =
+                new MonitoringPages(this::config, () -> loadedAt, facts, gateway, use, this::backend, () -> monitoring);
         NodeConfig.Listen monitor = config.monitor();
         if (monitor != null) {
             monitoring = new Monitoring(
@@ -192,6 +195,11 @@ final class Node implements AutoCloseable {
         List<Door> doors;
         Tls monitorTls;
         try {
+            NodeConfig.Cluster cluster = next.cluster();
+            if (cluster != null && cluster.tls() != null) {
+                // Links read renewed files by themselves; a reload tells whether they can be used.
+                Tls.betweenNodes(cluster.tls());
+            }
             doors = GatewaySettings.entrances(next).stream().map(Entrance::door).toList();
             monitorTls = next.encryption().monitor()
                     ? GatewaySettings.tls(next.encryption().tls())
@@ -200,17 +208,16 @@ final class Node implements AutoCloseable {
             throw new ConfigException(String.valueOf(unusable.getMessage()));
         }
         Logs.configure(next.logging());
-        if (next.operators() == null) {
-            gateway.router().ways(next.authorization().ways());
-        }
+        access.reload(next, gateway);
         gateway.reload(GatewaySettings.sessions(next, access), doors);
         if (backend != null) {
-            backend.reload(next.authorization());
+            backend.reload(next);
         }
         if (monitoring != null) {
             monitoring.encrypt(monitorTls);
         }
         config = next;
+        loadedAt = Instant.now();
         changes.forEach(change -> LOG.info("Reloaded: {}", change));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.gateway.Gateway;
+import io.tidemark.gateway.door.TlsSettings;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.session.SessionInfo;
 import io.tidemark.gateway.wire.ServerInfo;
@@ -16,6 +17,7 @@ final class NodePage {
     private static final double NANOS = 1e9;
 
     private final Supplier<NodeConfig> config;
+    private final Supplier<Instant> loadedAt;
     private final NodeFacts facts;
     private final Gateway gateway;
     private final ClusterPages cluster;
@@ -26,6 +28,7 @@ final class NodePage {
     /** {@code monitoring} gives null where no page is shown over HTTP. */
     NodePage(
             Supplier<NodeConfig> config,
+            Supplier<Instant> loadedAt,
             NodeFacts facts,
             Gateway gateway,
             ClusterPages cluster,
@@ -33,6 +36,7 @@ final class NodePage {
             AccountTraffic accounts,
             Supplier<@Nullable Monitoring> monitoring) {
         this.config = config;
+        this.loadedAt = loadedAt;
         this.facts = facts;
         this.gateway = gateway;
         this.cluster = cluster;
@@ -65,7 +69,7 @@ final class NodePage {
                         http.requestCounts().forEach(stats::number);
                     }
                 })
-                .text("config_load_time", facts.startedAt().toString())
+                .text("config_load_time", loadedAt.get().toString())
                 .text("config_digest", config.get().files().digest())
                 .text("system_account", config.get().authorization().systemAccount())
                 .object(
@@ -79,6 +83,9 @@ final class NodePage {
     private void identity(Json json) {
         ServerInfo info = gateway.sessions().info();
         Monitoring http = monitoring.get();
+        NodeConfig.Encryption encryption = config.get().encryption();
+        TlsSettings tls = encryption.tls();
+        int httpPort = http == null ? 0 : http.port();
         NodeConfig.Listen listen = config.get().monitor();
         json.text("server_id", facts.serverId())
                 .text("server_name", facts.serverName())
@@ -89,14 +96,17 @@ final class NodePage {
                 .text("go", info.identity().runtime())
                 .text("host", config.get().client().host())
                 .number("port", info.listening().port())
-                .flagIfAny("auth_required", info.security().authRequired())
-                .flagIfAny("tls_required", info.security().transport().tlsRequired())
-                .flagIfAny("tls_verify", info.security().transport().tlsVerify())
+                .flagIfAny(
+                        "auth_required",
+                        info.security().authRequired()
+                                || !config.get().authorization().noAuthUser().isEmpty())
+                .flagIfAny("tls_required", tls != null && !encryption.allowPlain())
+                .flagIfAny("tls_verify", tls != null && tls.verify())
                 .textsIfAny("connect_urls", info.cluster().connectUrls())
                 .text("http_host", listen == null ? "" : listen.host())
-                .number("http_port", http == null ? 0 : http.port())
+                .number("http_port", encryption.monitor() ? 0 : httpPort)
                 .text("http_base_path", config.get().monitorBasePath())
-                .number("https_port", 0);
+                .number("https_port", encryption.monitor() ? httpPort : 0);
     }
 
     private void limits(Json json) {
@@ -164,6 +174,8 @@ final class NodePage {
                 .object("received", got -> amount(got, traffic.messagesIn(), traffic.bytesIn()))
                 .object("received_from_clients", got -> amount(got, traffic.messagesIn(), traffic.bytesIn()))
                 .number("slow_consumers", gateway.sessions().slowConsumers())
+                .numberIfAny("stale_connections", gateway.sessions().staleConnections())
+                .numberIfAny("stalled_clients", traffic.stalls())
                 .number("active_servers", cluster.routeCount() + 1);
         cluster.statszRoutes(json);
         if (config.get().jetStream().enabled()) {

@@ -11,7 +11,9 @@ import io.tidemark.node.config.NodeConfig.Listen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +56,31 @@ final class Reload {
         fixed("LeafNodeRemotes", Reload::hubs);
         fixed("LeafNodeRemotes.TLS", Reload::hubFiles);
         fixed("SystemAccount", config -> config.authorization().systemAccount());
-        fixed("TrustedOperators", NodeConfig::operators);
-        fixed("Cluster", NodeConfig::cluster);
+        fixed("TrustedOperators", Reload::trust);
+        fixed("Cluster", Reload::clusterWithoutRoutes);
         fixed("JetStream", NodeConfig::jetStream);
+    }
+
+    /** The operators and their resolver, without what the configuration says of single accounts. */
+    private static NodeConfig.@Nullable Operators trust(NodeConfig config) {
+        NodeConfig.Operators all = config.operators();
+        return all == null ? null : new NodeConfig.Operators(all.tokens(), all.resolver(), Map.of(), Set.of(), "");
+    }
+
+    private static NodeConfig.@Nullable Cluster clusterWithoutRoutes(NodeConfig config) {
+        NodeConfig.Cluster all = config.cluster();
+        return all == null
+                ? null
+                : new NodeConfig.Cluster(
+                        all.name(),
+                        all.listen(),
+                        all.advertise(),
+                        List.of(),
+                        all.raftPort(),
+                        all.founders(),
+                        all.advertiseClients(),
+                        all.credentials().stream().distinct().toList(),
+                        all.tls());
     }
 
     private static List<Hub> hubs(NodeConfig config) {
@@ -127,6 +151,10 @@ final class Reload {
         limit("lame_duck_duration", Limits::lameDuckDuration);
         limit("lame_duck_grace_period", Limits::lameDuckGrace);
         changed("authorization timeout", config -> config.authorization().timeout());
+        changed(
+                "cluster routes",
+                config ->
+                        config.cluster() == null ? List.of() : config.cluster().routes());
         changes.add("authorization users");
         changes.add("accounts");
         if (next.encryption().tls() != null || present.encryption().tls() != null) {

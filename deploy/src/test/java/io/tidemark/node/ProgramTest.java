@@ -33,7 +33,7 @@ class ProgramTest {
         Files.writeString(config, """
             listen: "127.0.0.1:-1"
             http: "127.0.0.1:-1"
-            lame_duck_grace_period: "100ms"
+            lame_duck_grace_period: "25s"
             lame_duck_duration: "30s"
             """);
     }
@@ -109,19 +109,22 @@ class ProgramTest {
     }
 
     @Test
-    void lameDuckModeTellsTheClientsAndEndsOnceTheyAreGone() throws Exception {
+    void lameDuckModeTellsTheClientsOutlastsATermAndEndsOnceTheyAreGone() throws Exception {
         Process server = program.start(output, "nats-server", flags());
         Program.awaitText(log, "Server is ready");
 
         try (RawClient client = connect(portsFile(server))) {
             Program.signal(server, "USR2");
+            Program.signal(server, "TERM");
             while (!client.awaitLine("INFO").contains("\"ldm\":true")) {
                 // The first one greets.
             }
             Program.awaitText(log, "Entering lame duck mode");
+            assertThat(client.request("$SYS.REQ.USER.INFO", "")).contains("$G");
         }
 
         assertThat(Program.end(server)).isZero();
+        assertThat(log).content().doesNotContain("terminated");
     }
 
     @Test

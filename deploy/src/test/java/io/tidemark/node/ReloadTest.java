@@ -8,6 +8,7 @@ import io.tidemark.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +94,16 @@ class ReloadTest {
                     .message()
                     .doesNotContain("secret", "other");
         }
+    }
+
+    @Test
+    void theTimeOfTheLastReloadIsShown() throws IOException, InterruptedException {
+        Instant before = Instant.now();
+
+        assertThat(node.reload("server_name: n1", "server_name: n1")).isEmpty();
+
+        String shown = node.get("varz").body().replaceAll("(?s).*\"config_load_time\": \"([^\"]+).*", "$1");
+        assertThat(Instant.parse(shown)).isAfterOrEqualTo(before);
     }
 
     private NodeConfig leafOf(String hub) throws IOException {

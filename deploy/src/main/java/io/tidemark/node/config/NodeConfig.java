@@ -260,7 +260,9 @@ public record NodeConfig(
         public enum Kind {
             MEMORY,
             URL,
-            DIRECTORY
+            DIRECTORY,
+            /** A directory with the tokens that were needed, fetched from nodes that have all. */
+            CACHE
         }
     }
 

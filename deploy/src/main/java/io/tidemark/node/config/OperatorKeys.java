@@ -81,17 +81,19 @@ final class OperatorKeys {
                                 ignored("interval", ""),
                                 ignored("timeout", ""),
                                 ignored("limit", ""),
-                                refused("ttl"),
+                                ignored("ttl", ""),
                                 refused("hard_delete")))
                 .read(cell, draft);
-        if (!draft.type.equalsIgnoreCase("full")) {
+        boolean isCache = draft.type.equalsIgnoreCase("cache");
+        if (!isCache && !draft.type.equalsIgnoreCase("full")) {
             throw cell.problems()
-                    .at(cell.place(), "resolver type \"" + draft.type + "\" is not supported yet: use full");
+                    .at(cell.place(), "resolver type \"" + draft.type + "\" is unknown: use full or cache");
         }
         if (draft.directory.isEmpty()) {
             throw cell.problems().at(cell.place(), "dir has no value and needs to point to a directory");
         }
-        return new Resolver(Resolver.Kind.DIRECTORY, draft.directory, draft.allowDelete);
+        return new Resolver(
+                isCache ? Resolver.Kind.CACHE : Resolver.Kind.DIRECTORY, draft.directory, isCache || draft.allowDelete);
     }
 
     static Set<String> accounts(Cell cell) {

@@ -220,7 +220,7 @@ final class ServerKeys {
                         used(
                                 "resolver",
                                 "MEMORY",
-                                "Where accounts' JWTs are: `MEMORY`, `URL(…)`, or `{ type: full, dir: … }`.",
+                                "Where accounts' JWTs are: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
                                 (draft, value) -> draft.resolver = OperatorKeys.resolver(value)),
                         used(
                                 "resolver_preload",
