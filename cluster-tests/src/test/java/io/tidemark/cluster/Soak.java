@@ -30,11 +30,17 @@ final class Soak {
         try (TestCluster cluster = TestCluster.three(directory);
                 Burdens burdens = new Burdens(cluster);
                 StoredOrders orders = new StoredOrders(cluster)) {
+            if (Boolean.getBoolean("soak.ownNetwork")) {
+                SlowLinks.between(cluster.nodes());
+            }
             do {
                 problems.addAll(deploy(cluster, rounds));
                 TestNode restarted =
                         cluster.nodes().get(rounds % cluster.nodes().size());
-                problems.addAll(orders.during(() -> restart(cluster, restarted)));
+                problems.addAll(new CoreMessages(cluster)
+                        .during(
+                                cluster.otherThan(restarted.name()),
+                                () -> orders.during(() -> restart(cluster, restarted))));
                 burdens.renew();
                 rounds++;
             } while (System.nanoTime() - endAtNanos < 0);
