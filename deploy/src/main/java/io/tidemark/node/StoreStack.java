@@ -27,7 +27,6 @@ import io.tidemark.meta.leader.Takeover;
 import io.tidemark.meta.reconcile.Reconciler;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.raft.Group;
-import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
@@ -219,7 +218,7 @@ final class StoreStack implements AutoCloseable {
                 around.identity(), setup(around.addresses()), meta, host, neighbours, metaThread, random);
         reconciler = new Reconciler(meta, host, metaLink, new HostedStreams(groups, meta), metaThread);
         health = new ReplicaHealth(host, meta);
-        meta.handOvers().retireBy(this::retire);
+        meta.handOvers().retireBy(group -> groups.retire(group, RETIREMENT));
         WantedStreams wanted = new WantedStreams(groups);
         meta.watch(image -> {
             gateway.streams().update(image);
@@ -295,14 +294,6 @@ final class StoreStack implements AutoCloseable {
                 awaitNewestImage();
             }
         });
-    }
-
-    /** Spares streams of one replica: a leader of those that retires tells its clients that the server shuts down. */
-    private CompletableFuture<?> retire(GroupId group) {
-        return meta.image().streams().in(group).stream()
-                        .allMatch(stream -> stream.config().replicas() > 1)
-                ? groups.retire(group, RETIREMENT)
-                : CompletableFuture.completedFuture(null);
     }
 
     ReplicaHealth health() {

@@ -17,6 +17,7 @@ import java.util.Properties;
  * 4   subjects with one or two messages have no rows for their blocks
  * 5   moves of streams keep where they came from, and can be diverted
  * 6  entries of streams name the rules by which they are applied; the subjects' index may name blocks that were cut off
+ *    blocks may be compressed; a group's members are a row; notes have a checksum; nodes name their capacity
  * </pre>
  */
 public final class StoreFormat {

@@ -12,6 +12,7 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.leader.BlockCache;
+import io.tidemark.stream.leader.Retirement;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.StreamConfig;
@@ -189,9 +190,9 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     }
 
     /** Its streams' consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire() {
+    CompletableFuture<?> retire(Retirement why) {
         return CompletableFuture.allOf(
-                streams.values().stream().map(HostedStream::retire).toArray(CompletableFuture<?>[]::new));
+                streams.values().stream().map(stream -> stream.retire(why)).toArray(CompletableFuture<?>[]::new));
     }
 
     /** The group stops here: its leaders go. */

@@ -11,6 +11,7 @@ import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.leader.BlockCache;
 import io.tidemark.stream.leader.LeaderLog;
 import io.tidemark.stream.leader.OriginReader;
+import io.tidemark.stream.leader.Retirement;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.StreamConfig;
@@ -93,13 +94,13 @@ final class HostedStream {
     }
 
     /** Its consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire() {
+    CompletableFuture<?> retire(Retirement why) {
         CompletableFuture<Void> retired = new CompletableFuture<>();
         withLeader(present -> {
             if (present == null) {
                 retired.complete(null);
             } else {
-                present.retire(nowNanos(), () -> retired.complete(null));
+                present.retire(why, nowNanos(), () -> retired.complete(null));
             }
         });
         return retired;

@@ -23,6 +23,7 @@ import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.leader.BlockCache;
+import io.tidemark.stream.leader.Retirement;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -139,8 +140,9 @@ public final class StreamGroups implements LocalStreams {
      * is in the logs. Completes then, or after {@code atMost}.
      */
     public CompletableFuture<?> retire(Duration atMost) {
-        CompletableFuture<?>[] all =
-                groups.values().stream().map(HostedGroup::retire).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] all = groups.values().stream()
+                .map(group -> group.retire(Retirement.SHUTDOWN))
+                .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(all).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -149,7 +151,7 @@ public final class StreamGroups implements LocalStreams {
         HostedGroup hosted = groups.get(id);
         return hosted == null
                 ? CompletableFuture.completedFuture(null)
-                : hosted.retire().completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
+                : hosted.retire(Retirement.HAND_OVER).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private @Nullable HostedGroup remove(GroupId id) {

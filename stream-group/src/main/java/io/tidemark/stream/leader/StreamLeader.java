@@ -385,11 +385,13 @@ public final class StreamLeader {
      * Another leader is to follow: serves nobody for a while, records what that one should know, ends the waiting pulls, and
      * runs {@code then}.
      */
-    public void retire(long nowNanos, Runnable then) {
+    public void retire(Retirement why, long nowNanos, Runnable then) {
         retiredUntilNanos = nowNanos + RETIREMENT_NANOS;
         recordAll(MAX_LAST_ENTRIES, nowNanos, () -> {
             LeaderScope current = scope;
-            boolean isLast = current != null && current.config().replicas() == 1;
+            boolean isLast = why == Retirement.SHUTDOWN
+                    && current != null
+                    && current.config().replicas() == 1;
             consumers
                     .all()
                     .forEach(service -> service.pulls.endAll(

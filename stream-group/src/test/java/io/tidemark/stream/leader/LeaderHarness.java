@@ -297,7 +297,7 @@ final class LeaderHarness {
 
     /** Another leader is to follow. */
     void retire() {
-        tell(retiring -> retiring.retire(nowNanos, () -> {}));
+        tell(retiring -> retiring.retire(Retirement.SHUTDOWN, nowNanos, () -> {}));
     }
 
     /** Another term begins; the new leader knows only what is replicated. */
