@@ -38,6 +38,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.PauseMonitor;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -154,6 +155,7 @@ public final class RatisHost implements GroupHost {
         flushes = new Flushes(groups, store, new LogKeeping(groups, calls, files, donor, reserve::freeBytes));
         logMemory = new LogMemory(groups, calls);
         server.start();
+        PauseMonitor.stop(server);
         int bound = server.getServerRpc().getInetSocketAddress().getPort();
         if (port == 0) {
             files.notePort(bound);

@@ -74,6 +74,7 @@ final class FollowerFeed extends LogAppenderBase {
 
     // Written in the lane only.
     private final Deque<Sent> underWay = new ArrayDeque<>();
+    private final Trailing trailing = new Trailing(this::awaitCompany);
     private volatile boolean heartbeatUnderWay;
     private volatile boolean pulseUnderWay;
 
@@ -331,11 +332,28 @@ final class FollowerFeed extends LogAppenderBase {
             }
             return request != null;
         }
-        Entries next = nextEntries();
+        Entries next = isHeldBack() ? null : nextEntries();
         if (next != null) {
             send(next);
         }
         return next != null;
+    }
+
+    private boolean isHeldBack() throws RaftLogIOException {
+        long end = getRaftLog().getNextIndex();
+        LogEntryProto newest = getRaftLog().get(end - 1);
+        return newest != null
+                && newest.hasStateMachineLogEntry()
+                && trailing.holdsBack(end - getFollower().getNextIndex(), newest.getSerializedSize());
+    }
+
+    private void awaitCompany() {
+        link.after(
+                Trailing.WAIT_MILLIS,
+                () -> inLane(() -> {
+                    trailing.timeIsUp(hasAppendEntries());
+                    goOn();
+                }));
     }
 
     /** Null where the log doesn't hold what the follower needs. */
@@ -471,7 +489,9 @@ final class FollowerFeed extends LogAppenderBase {
         long held = Math.max(answer.matchIndex(), committed);
         if (getFollower().updateMatchIndex(held)) {
             getFollower().updateNextIndex(held + 1);
-            ((ShortcutDivision) getServer()).matched(getLeaderState(), getFollower());
+            ShortcutDivision division = (ShortcutDivision) getServer();
+            division.matched(getLeaderState(), getFollower());
+            trailing.answered(division.isSpare(getLeaderState(), getFollower()));
         }
     }
 

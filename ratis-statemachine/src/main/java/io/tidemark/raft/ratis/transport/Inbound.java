@@ -98,6 +98,9 @@ final class Inbound extends FrameReader {
     private final Desk desk;
     private final Map<UUID, Appends> appending = new HashMap<>();
 
+    /** The node at the other end, once it has spoken as a leader. */
+    private ByteString sender = ByteString.EMPTY;
+
     Inbound(Channel channel, Desk desk, TransportConfig config) {
         this(new Outlet(channel), desk, config);
     }
@@ -119,6 +122,13 @@ final class Inbound extends FrameReader {
                         },
                         GREETING_SECONDS,
                         TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!sender.isEmpty()) {
+            EarlyElections.without(RaftPeerId.valueOf(sender), desk);
+        }
     }
 
     @Override
@@ -174,6 +184,7 @@ final class Inbound extends FrameReader {
             return;
         }
         division.heardCommit(entries.commitIndex());
+        sender = entries.leader();
         boolean isKnownLeader = isKnownLeader(entries.term(), entries.leader(), division);
         inOrder(
                 entries.group(),
@@ -219,6 +230,7 @@ final class Inbound extends FrameReader {
 
     private void append(long number, AppendEntriesRequestProto request, int bytes) {
         RaftRpcRequestProto envelope = request.getServerRequest();
+        sender = envelope.getRequestorId();
         String refusal = refusal(envelope);
         if (refusal != null) {
             refuse(number, refusal);
@@ -398,6 +410,7 @@ final class Inbound extends FrameReader {
             throw new IOException(pulse.getTermsCount() + " terms of " + pulse.getGroupsCount() + " groups");
         }
         RaftPeerId leader = RaftPeerId.valueOf(pulse.getLeader());
+        sender = leader.toByteString();
         PulseAnswer.Builder answer = PulseAnswer.newBuilder();
         for (int i = 0; i < pulse.getGroupsCount(); i++) {
             answer.addFollowed(follows(Frames.group(pulse.getGroups(i)), leader, pulse.getTerms(i)));

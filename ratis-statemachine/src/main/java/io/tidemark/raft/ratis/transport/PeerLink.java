@@ -294,6 +294,15 @@ final class PeerLink {
         }
     }
 
+    /** As {@link #later}, after a while. */
+    void after(long millis, Runnable task) {
+        try {
+            loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("closing, nothing more is sent peer={}", peer);
+        }
+    }
+
     private void connect(InetSocketAddress resolved) {
         bootstrap
                 .clone(loop)

@@ -1,8 +1,11 @@
 package org.apache.ratis.server.impl;
 
+import static org.apache.ratis.server.impl.PrivateFields.field;
+import static org.apache.ratis.server.impl.PrivateFields.set;
+import static org.apache.ratis.server.impl.PrivateFields.value;
+
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +29,6 @@ import org.apache.ratis.protocol.exceptions.AlreadyExistsException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
@@ -36,7 +38,9 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,9 +80,14 @@ public final class ShortcutDivision extends RaftServerImpl {
 
     private static final Field DIVISIONS = field(RaftServerProxy.class, "impls");
     private static final Field DIVISION_MAP = field(RaftServerProxy.ImplMap.class, "map");
+    private static final Field APPLY_SIGNAL = field(StateMachineUpdater.class, "awaitForSignal");
+    private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
     private static final Field INSTALLATION = field(RaftServerImpl.class, "snapshotInstallationHandler");
 
     private final Machine machine;
+    private final ApplySignal applySignal = new ApplySignal(
+            getMemberId(),
+            () -> getInfo().getLastAppliedIndex() + 1 >= getRaftLog().getNextIndex());
     private final SnapshotInstallationHandler installation;
     private final Object installNotices = new Object();
     private final AtomicLong leaderCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
@@ -88,16 +97,6 @@ public final class ShortcutDivision extends RaftServerImpl {
         super(group, machine, server, StartupOption.RECOVER);
         this.machine = machine;
         installation = (SnapshotInstallationHandler) value(INSTALLATION, this);
-    }
-
-    private static Field field(Class<?> owner, String name) {
-        try {
-            Field field = owner.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("made for Ratis 3.3.0, and this is another one", e);
-        }
     }
 
     /** Opens a division in the place of the one that the server would make by itself. */
@@ -114,6 +113,7 @@ public final class ShortcutDivision extends RaftServerImpl {
             ShortcutDivision division = new ShortcutDivision(group, machine, proxy);
             opened.complete(division);
             division.start();
+            division.useOwnSignal();
             if (proxy.getLifeCycleState().isClosingOrClosed()) {
                 division.close();
                 throw new AlreadyClosedException("the server is closed");
@@ -125,18 +125,17 @@ public final class ShortcutDivision extends RaftServerImpl {
         }
     }
 
+    private void useOwnSignal() {
+        StateMachineUpdater updater = getState().getStateMachineUpdater();
+        AwaitForSignal former = (AwaitForSignal) value(APPLY_SIGNAL, updater);
+        set(APPLY_SIGNAL, updater, applySignal);
+        former.signal();
+    }
+
     @SuppressWarnings("unchecked") // As it is declared there.
     private static ConcurrentMap<RaftGroupId, CompletableFuture<RaftServerImpl>> divisions(RaftServerProxy server) {
         return (ConcurrentMap<RaftGroupId, CompletableFuture<RaftServerImpl>>)
                 value(DIVISION_MAP, value(DIVISIONS, server));
-    }
-
-    private static Object value(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /**
@@ -311,6 +310,7 @@ public final class ShortcutDivision extends RaftServerImpl {
         }
         if (!machine.isAwaitedOnFollowers() && index - getInfo().getLastAppliedIndex() < APPLIED_TOGETHER) {
             log.updateCommitIndex(index, term, false);
+            applySignal.endRest();
         } else {
             getState().updateCommitIndex(index, term, false);
         }
@@ -381,6 +381,12 @@ public final class ShortcutDivision extends RaftServerImpl {
         }
     }
 
+    /** Whether the leader and the other voters are a majority that holds this follower's entries, and nobody waits for it. */
+    public boolean isSpare(LeaderState state, FollowerInfo follower) {
+        Voters known = machine.isAwaitedOnFollowers() ? null : voters((LeaderStateImpl) state);
+        return known != null && known.doWithout(follower);
+    }
+
     /** On the thread that has learnt of it. Where members change, more follows from a commit: that is left to Ratis. */
     private void commit(LeaderStateImpl leader) {
         RaftLog log = getRaftLog();
@@ -411,39 +417,6 @@ public final class ShortcutDivision extends RaftServerImpl {
         return known;
     }
 
-    /**
-     * Those whose logs count, but for the leader.
-     *
-     * @param leader of one term
-     * @param configuration that they come from: it never changes, another one takes its place
-     */
-    private record Voters(LeaderStateImpl leader, RaftConfigurationImpl configuration, List<FollowerInfo> others) {
-        static @Nullable Voters of(LeaderStateImpl leader, RaftConfigurationImpl configuration, RaftPeerId self) {
-            List<FollowerInfo> others = leader.getLogAppenders()
-                    .map(LogAppender::getFollower)
-                    .filter(follower -> configuration.containsInConf(follower.getId()))
-                    .toList();
-            boolean isComplete = configuration.containsInConf(self)
-                    && others.size() + 1 == configuration.getCurrentPeers().size();
-            return isComplete ? new Voters(leader, configuration, others) : null;
-        }
-
-        boolean mayCommit(RaftLog log) {
-            return majority(log.getFlushIndex()) > log.getLastCommittedIndex();
-        }
-
-        /** The last entry that more than half of all voters have written. */
-        long majority(long ownIndex) {
-            long[] indices = new long[others.size() + 1];
-            indices[others.size()] = ownIndex;
-            for (int i = 0; i < others.size(); i++) {
-                indices[i] = others.get(i).getMatchIndex();
-            }
-            Arrays.sort(indices);
-            return indices[(indices.length - 1) / 2];
-        }
-    }
-
     /** Puts off the member's election as a heartbeat of its leader does. Nothing happens where it doesn't follow. */
     public void heardLeader() {
         getRole().getFollowerState().ifPresent(state -> state.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE));
@@ -464,6 +437,33 @@ public final class ShortcutDivision extends RaftServerImpl {
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         synchronized (installNotices) {
             return super.installSnapshot(request);
+        }
+    }
+
+    /** Acts as if this leader had been silent for an election's time-out, until it is heard. False where the member doesn't follow it. */
+    public synchronized boolean doubt(RaftPeerId leader) {
+        FollowerState follower = getRole().getFollowerState().orElse(null);
+        if (follower == null
+                || !getInfo().isFollower()
+                || !leader.equals(getState().getLeaderId())) {
+            return false;
+        }
+        set(
+                LAST_HEARD,
+                follower,
+                Timestamp.currentTime().addTimeMs(-properties().minRpcTimeoutMs()));
+        return true;
+    }
+
+    /** Asks the others whether they would vote for this member, unless it has heard a leader or given a vote lately. */
+    public synchronized void standIfInDoubt() {
+        FollowerState follower = getRole().getFollowerState().orElse(null);
+        if (follower != null
+                && isRunning()
+                && getInfo().isFollower()
+                && !follower.isCurrentLeaderValid()
+                && follower.getOutstandingOp() == 0) {
+            changeToCandidate(false);
         }
     }
 }

@@ -1,0 +1,65 @@
+package io.tidemark.raft.ratis.transport;
+
+import io.tidemark.raft.GroupId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ShortcutDivision;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects without waiting for a time-out where a leader's connection has ended, as it does when its process dies. The followers
+ * stand one after the other. Where the leader lives after all, those who still hear it refuse the pre-vote, and no term is lost.
+ */
+final class EarlyElections {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
+
+    /** For the other followers to see their connections end. */
+    private static final long FIRST_MILLIS = 20;
+    /** For one candidate's election. */
+    private static final long TURN_MILLIS = 150;
+
+    private EarlyElections() {}
+
+    /** Any thread. */
+    static void without(RaftPeerId leader, Inbound.Desk desk) {
+        after(0, desk, () -> desk.server().getGroupIds().forEach(group -> doubt(leader, group, desk)));
+    }
+
+    private static void doubt(RaftPeerId leader, RaftGroupId group, Inbound.Desk desk) {
+        try {
+            if (desk.isOpen().test(new GroupId(group.getUuid()))
+                    && desk.server().getDivision(group) instanceof ShortcutDivision division
+                    && division.doubt(leader)
+                    && desk.votes().mayTakeOver()) {
+                after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), desk, division::standIfInDoubt);
+            }
+        } catch (IOException e) {
+            LOG.debug("closed meanwhile group={}", group, e);
+        }
+    }
+
+    /** Each group has another order, so that the leads spread. */
+    private static int turn(RaftServer.Division division, RaftPeerId leader) {
+        List<String> left = division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(voter -> !voter.equals(leader))
+                .map(RaftPeerId::toString)
+                .sorted()
+                .toList();
+        long place = left.indexOf(division.getId().toString());
+        return Math.floorMod(
+                place + division.getMemberId().getGroupId().getUuid().hashCode(), Math.max(1, left.size()));
+    }
+
+    private static void after(long millis, Inbound.Desk desk, Runnable task) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, desk.aside())
+                .execute(task);
+    }
+}

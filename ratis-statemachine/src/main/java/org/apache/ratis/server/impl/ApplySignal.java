@@ -1,0 +1,56 @@
+package org.apache.ratis.server.impl;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the thread that applies a group's entries waits for. Ratis' own signal (3.3.0) is lost where it comes a moment too early,
+ * so the thread looks ten times a second, in every idle group. This one is kept, and the thread rests while all is applied.
+ */
+final class ApplySignal extends AwaitForSignal {
+    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final BooleanSupplier isAllApplied;
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private volatile @Nullable Thread waiter;
+    private volatile boolean isResting;
+
+    /** @param isAllApplied whether the log holds no entry behind the last applied one, committed or not */
+    ApplySignal(Object name, BooleanSupplier isAllApplied) {
+        super(name);
+        this.isAllApplied = isAllApplied;
+    }
+
+    @Override
+    public boolean await(long time, TimeUnit unit) throws InterruptedException {
+        waiter = Thread.currentThread();
+        isResting = true; // before the look: who commits behind it sees this
+        isResting = isAllApplied.getAsBoolean();
+        if (!isSignalled.get()) {
+            LockSupport.parkNanos(this, isResting ? REST_NANOS : unit.toNanos(time));
+        }
+        isResting = false;
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return isSignalled.getAndSet(false);
+    }
+
+    @Override
+    public void signal() {
+        if (!isSignalled.getAndSet(true)) {
+            LockSupport.unpark(waiter);
+        }
+    }
+
+    /** Makes sure that the thread looks within its usual time. */
+    void endRest() {
+        if (isResting) {
+            signal();
+        }
+    }
+}

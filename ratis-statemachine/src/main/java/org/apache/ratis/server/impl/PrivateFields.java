@@ -1,0 +1,34 @@
+package org.apache.ratis.server.impl;
+
+import java.lang.reflect.Field;
+
+/** Reads and writes what Ratis (3.3.0) keeps private. */
+final class PrivateFields {
+    private PrivateFields() {}
+
+    static Field field(Class<?> owner, String name) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("made for Ratis 3.3.0, and this is another one", e);
+        }
+    }
+
+    static Object value(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static void set(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
