@@ -12,6 +12,7 @@ import io.tidemark.gateway.json.PullRequestJson;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
@@ -245,13 +246,20 @@ final class ConsumerApi {
             return Handling.HANDLED;
         }
         Pull pull = new Pull(stream.number(), consumer, request.reply(), spec(request.payload()));
-        services.streams().ask(pull, deadline(pull.spec())).thenAccept(response -> {
-            if (response instanceof StreamResponse.Refused) {
-                services.replies()
-                        .reply(request.account(), request.reply(), StatusLine.CONSUMER_DELETED.headers(), Bytes.EMPTY);
+        services.streams().ask(pull, deadline(pull.spec())).whenComplete((response, failure) -> {
+            if (failure != null || response instanceof StreamResponse.Refused) {
+                StatusLine end = failure == null ? StatusLine.CONSUMER_DELETED : endOfPull(failure);
+                services.replies().reply(request.account(), request.reply(), end.headers(), Bytes.EMPTY);
             }
         });
         return Handling.HANDLED;
+    }
+
+    /** No leader is known to have the pull: its client is to ask again. */
+    private static StatusLine endOfPull(Throwable failure) {
+        boolean isLeaderLost = UnavailableException.causeOf(failure) instanceof UnavailableException unavailable
+                && unavailable.reason() == UnavailableException.Reason.UNKNOWN_OUTCOME;
+        return isLeaderLost ? StatusLine.LEADERSHIP_CHANGE : StatusLine.REQUEST_TIMEOUT;
     }
 
     private PullSpec spec(Bytes body) {

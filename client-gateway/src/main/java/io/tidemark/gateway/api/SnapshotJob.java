@@ -140,9 +140,12 @@ final class SnapshotJob {
                                 consumer.config().name(), BackupJson.consumer(consumer, state.lastSequence())),
                         nowNanos);
             }
+            BackupPace pace = new BackupPace(state.lastSequence(), System.nanoTime());
             long next = Math.max(1, state.firstSequence());
             while (next <= state.lastSequence()) {
-                List<StoredMessage> page = messages(next);
+                long begunAtNanos = System.nanoTime();
+                StreamResponse.Messages read = messages(next);
+                List<StoredMessage> page = read.messages();
                 for (StoredMessage message : page) {
                     if (message.sequence() <= state.lastSequence()) {
                         writer.message(archived(message));
@@ -151,6 +154,9 @@ final class SnapshotJob {
                 next = page.isEmpty()
                         ? Long.MAX_VALUE
                         : page.get(page.size() - 1).sequence() + 1;
+                if (next <= state.lastSequence()) {
+                    LockSupport.parkNanos(pace.restNanos(read.lastSequence(), begunAtNanos, System.nanoTime()));
+                }
             }
         }
     }
@@ -174,14 +180,14 @@ final class SnapshotJob {
         throw new IOException("the stream's consumers can't be read");
     }
 
-    private List<StoredMessage> messages(long from) throws IOException {
+    private StreamResponse.Messages messages(long from) throws IOException {
         MessageSelector selector =
                 new MessageSelector(MessageSelector.Kind.NEXT, from, 0, List.of(), PAGE_MESSAGES, PAGE_BYTES, 0, 0);
         StreamResponse response = services.streams()
                 .ask(new StreamRequest.ReadMessages(stream.number(), selector), DEADLINE)
                 .join();
         if (response instanceof StreamResponse.Messages messages) {
-            return messages.messages();
+            return messages;
         }
         throw new IOException("the stream can't be read");
     }

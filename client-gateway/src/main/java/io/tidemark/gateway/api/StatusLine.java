@@ -7,6 +7,7 @@ public enum StatusLine {
     END_OF_BATCH(204, "EOB"),
     MESSAGE_NOT_FOUND(404, "Message Not Found"),
     NO_RESULTS(404, "No Results"),
+    REQUEST_TIMEOUT(408, "Request Timeout"),
     EMPTY_REQUEST(408, "Empty Request"),
     MALFORMED_REQUEST(408, "Malformed Request"),
     BAD_REQUEST(408, "Bad Request"),
