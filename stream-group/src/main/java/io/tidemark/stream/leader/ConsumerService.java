@@ -195,10 +195,12 @@ abstract class ConsumerService {
 
     // ---- what the log says
 
-    /** Messages that pass the filter arrived, with consecutive sequences. */
-    void arrived(long first, long last) {
+    /** Messages that pass the filter arrived, with consecutive sequences. Returns false where nobody could take them. */
+    boolean arrived(long first, long last) {
         source.arrived(first, last);
-        hasMore = true;
+        boolean isAwaited = push != null || !pulls.isEmpty();
+        hasMore |= isAwaited;
+        return isAwaited;
     }
 
     /** Returns true where it may go on because of that. */

@@ -92,8 +92,7 @@ final class ServedConsumers {
     /** {@code last} is the last sequence of what arrived. */
     void arrived(MessagesArrived arrived, long last) {
         for (ConsumerService service : interest.all()) {
-            service.arrived(arrived.firstSequence(), last);
-            ready.add(service);
+            offer(service, arrived.firstSequence(), last);
         }
         if (interest.hasFiltered()) {
             offer(arrived);
@@ -108,9 +107,14 @@ final class ServedConsumers {
             long sequence = arrived.firstSequence() + walk.index();
             for (ConsumerService service :
                     known.computeIfAbsent(walk.subjectBytes(), subject -> interest.filtered(subject.utf8()))) {
-                service.arrived(sequence, sequence);
-                ready.add(service);
+                offer(service, sequence, sequence);
             }
+        }
+    }
+
+    private void offer(ConsumerService service, long first, long last) {
+        if (service.arrived(first, last)) {
+            ready.add(service);
         }
     }
 

@@ -14,8 +14,10 @@ import io.tidemark.stream.model.StoredMessage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -281,24 +283,33 @@ final class BlockLog {
             return known;
         }
         Bytes value = reads.get(BLOCK_INFO, key(firstSequence));
-        return value == null ? null : BlockInfo.decode(firstSequence, value);
+        BlockInfo found = value == null ? null : BlockInfo.decode(firstSequence, value);
+        if (found != null) {
+            remember(found);
+        }
+        return found;
     }
 
     /** The blocks from the one that holds the sequence on. Close it. */
     Blocks from(Reads reads, long sequence) {
         BlockInfo first = holding(reads, sequence);
-        return startingFrom(reads, first == null ? sequence : first.firstSequence());
+        return first == null
+                ? startingFrom(reads, sequence)
+                : new Blocks(first, () -> rowsFrom(reads, first.firstSequence() + 1));
     }
 
     /** The blocks that start at or after the sequence. Close it. */
     Blocks startingFrom(Reads reads, long start) {
-        return new Blocks(
-                reads.scan(BLOCK_INFO, key(start), StreamTables.prefix(stream).prefixEnd()));
+        return new Blocks(null, () -> rowsFrom(reads, start));
+    }
+
+    private Cursor rowsFrom(Reads reads, long start) {
+        return reads.scan(BLOCK_INFO, key(start), StreamTables.prefix(stream).prefixEnd());
     }
 
     /** The blocks that start at or before the sequence, backward. Close it. */
     Blocks backwardFrom(Reads reads, long sequence) {
-        return new Blocks(reads.scanBackward(BLOCK_INFO, key(0), key(sequence + 1)));
+        return new Blocks(null, () -> reads.scanBackward(BLOCK_INFO, key(0), key(sequence + 1)));
     }
 
     MessageBlock block(Reads reads, long firstSequence) {
@@ -412,25 +423,38 @@ final class BlockLog {
         return BlockInfo.decode(new BytesReader(cursor.key().slice(4, 12)).i64(), cursor.value());
     }
 
-    /** A walk over blocks. Starts before the first. */
+    /** A walk over blocks. Starts before the first. Most end in a block that is known already, and open no cursor. */
     static final class Blocks implements AutoCloseable {
-        private final Cursor cursor;
+        private final Supplier<Cursor> rest;
+        private @Nullable BlockInfo first;
+        private @Nullable BlockInfo current;
+        private @Nullable Cursor cursor;
 
-        private Blocks(Cursor cursor) {
-            this.cursor = cursor;
+        private Blocks(@Nullable BlockInfo first, Supplier<Cursor> rest) {
+            this.first = first;
+            this.rest = rest;
         }
 
         boolean next() {
-            return cursor.next();
+            current = first;
+            first = null;
+            if (current == null) {
+                Cursor rows = cursor == null ? rest.get() : cursor;
+                cursor = rows;
+                current = rows.next() ? decode(rows) : null;
+            }
+            return current != null;
         }
 
         BlockInfo info() {
-            return decode(cursor);
+            return Objects.requireNonNull(current);
         }
 
         @Override
         public void close() {
-            cursor.close();
+            if (cursor != null) {
+                cursor.close();
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.state.ConsumerReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ final class ServedConsumersTest {
                     .all()
                     .forEach(snapshot -> consumers.put(ConsumerService.open(scope, snapshot, view, 0)));
             List<ConsumerService> all = consumers.takeReady();
+            for (String name : List.of("c6", "c7")) {
+                Objects.requireNonNull(consumers.named(name)).pull("inbox", LeaderHarness.pullOf(1), view, 0);
+            }
             all.forEach(service -> service.serve(view, 0));
             consumers.served(all, 0);
         }
@@ -69,13 +73,14 @@ final class ServedConsumersTest {
     }
 
     @Test
-    void aMessageConcernsThoseWhoseFilterTakesIt() {
+    void aMessageConcernsThoseWhoWaitAndWhoseFilterTakesIt() {
         MessageBlock block = new MessageBlock.Builder(64)
                 .add(Bytes.utf8("s.7"), Bytes.EMPTY, Bytes.EMPTY)
+                .add(Bytes.utf8("s.8"), Bytes.EMPTY, Bytes.EMPTY)
                 .add(Bytes.utf8("s.none"), Bytes.EMPTY, Bytes.EMPTY)
                 .build();
 
-        consumers.arrived(new MessagesArrived(LeaderHarness.STREAM, 1, 0, block, List.of()), 2);
+        consumers.arrived(new MessagesArrived(LeaderHarness.STREAM, 1, 0, block, List.of()), 3);
 
         assertThat(ready()).containsExactly("c7");
     }
