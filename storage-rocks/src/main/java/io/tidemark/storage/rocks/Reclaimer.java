@@ -36,6 +36,7 @@ final class Reclaimer implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 10_000;
     private static final long LOOK_MILLIS = 15_000;
+    private static final int MAX_REST_SECONDS = 30;
     private static final long SPARED_GARBAGE_BYTES = 16 << 20;
 
     private final Database database;
@@ -47,6 +48,10 @@ final class Reclaimer implements AutoCloseable {
 
     /** Deleted and not given back yet; guarded by itself. */
     private final Set<Span> waiting = new LinkedHashSet<>();
+
+    private volatile long restsUntilNanos = System.nanoTime();
+    /** Rounds that have followed each other closely. */
+    private int rounds;
 
     Reclaimer(Database database) {
         this.database = database;
@@ -82,7 +87,9 @@ final class Reclaimer implements AutoCloseable {
             waiting.addAll(spans);
         }
         if (first) {
-            later(this::reclaimWaiting, PAUSE_MILLIS);
+            later(
+                    this::reclaimWaiting,
+                    Math.max(PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(restsUntilNanos - System.nanoTime())));
         }
     }
 
@@ -104,11 +111,20 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
+    /** Each round flushes all tables. Where ranges are deleted all the time, the rounds move apart. */
+    private long restNanos() {
+        rounds = System.nanoTime() - restsUntilNanos > TimeUnit.SECONDS.toNanos(MAX_REST_SECONDS)
+                ? 0
+                : Math.min(rounds + 1, MAX_REST_SECONDS);
+        return TimeUnit.SECONDS.toNanos(Math.min(MAX_REST_SECONDS, rounds * rounds));
+    }
+
     private void reclaimWaiting() {
         List<Span> ranges;
         synchronized (waiting) {
             ranges = new ArrayList<>(waiting);
             waiting.clear();
+            restsUntilNanos = System.nanoTime() + restNanos();
         }
         try {
             database.flush(); // A deletion that is still in memory deletes nothing on disk.
