@@ -1,14 +1,13 @@
 (ns tidemark.chaos.workload.travel
   "Programs that know all nodes, as people write them: no retries, no options. Where nodes are restarted one after the other,
-  none of their publishes and pulls fails while its connection stands, and hardly any waits. Calls that a closing connection
-  cuts off are counted."
+  none of their publishes and pulls fails, and hardly any waits."
   (:require [tidemark.chaos.await :as await]
             [tidemark.chaos.checker :as checker]
             [tidemark.chaos.client :as client]
             [tidemark.chaos.generator :as generator]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.nats :as nats])
-  (:import (io.nats.client Connection Connection$Status Message)
+  (:import (io.nats.client Connection Message)
            (io.nats.client.api ConsumerConfiguration)
            (java.time Duration)))
 
@@ -17,7 +16,6 @@
 (def ^:private consumer "traveller")
 (def ^:private p99-seconds 1.0)
 (def ^:private pull-seconds 10)
-(def ^:private cut-off "cut off with its connection")
 
 (defn set-up!
   "Makes the consumer."
@@ -46,17 +44,6 @@
         message (do (.ack message) (parse-long (nats/text message)))
         (< (/ pull-seconds 2) (- (await/now) begun)) (throw (ex-info "no message, and no word" {}))))))
 
-(defn- naming-cuts
-  "The call, which fails as cut off where its connection was closed meanwhile."
-  [call]
-  (fn [^Connection connection operation]
-    (let [link #(vector (= Connection$Status/CONNECTED (.getStatus connection)) (.getReconnects (.getStatistics connection)))
-          before (link)]
-      (try
-        (call connection operation)
-        (catch Exception e
-          (throw (if (= before (link)) e (ex-info cut-off {} e))))))))
-
 (defn- seconds
   [{:keys [time outcome]}]
   (/ (- (:time outcome) time) 1e9))
@@ -74,11 +61,10 @@
         late (percentile 0.99 (map seconds calls))]
     (checker/verdict
      {:failed (for [{:keys [f node outcome] :as call} calls
-                    :when (and (not= :ok (:type outcome)) (not= cut-off (:error outcome)))]
+                    :when (not= :ok (:type outcome))]
                 {:f f :node node :after (seconds call) :error (:error outcome)})
       :late (when (and late (< p99-seconds late)) [late])}
      :calls (count calls)
-     :cut-off (count (filter #(= cut-off (:error (:outcome %))) calls))
      :p99-seconds late
      :longest-seconds (percentile 1 (map seconds calls)))))
 
@@ -89,6 +75,6 @@
     {:generator (concat
                  (generator/on-each client/travellers 1 {:next (fn [_ _] {:f :send :value (value)}) :rest [10 30]})
                  (generator/on-each client/travellers 1 {:next (fn [_ _] {:f :take :value nil}) :rest [5 10]}))
-     :client {:send (naming-cuts (send-one stream))
-              :take (naming-cuts (take-one stream))}
+     :client {:send (send-one stream)
+              :take (take-one stream)}
      :idempotent #{}}))
