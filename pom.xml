@@ -25,6 +25,8 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <warnings>-Werror</warnings>
+    <!-- The JVMs of tests live for minutes, and the optimizing compiler would take a processor for all of them. -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
 
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
