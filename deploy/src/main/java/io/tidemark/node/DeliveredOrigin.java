@@ -13,6 +13,7 @@ import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.Messages;
 import io.tidemark.stream.model.HeaderBlock;
+import io.tidemark.stream.model.SourcingConsumer;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.WantedConsumer;
 import java.util.ArrayDeque;
@@ -100,7 +101,9 @@ final class DeliveredOrigin implements Origin {
         }
         Listening present = listeningTo(stream);
         return (present == null
-                        ? consumers.of(stream, selector.sequence()).thenCompose(found -> listen(stream, found))
+                        ? consumers
+                                .of(stream, selector.sequence())
+                                .thenCompose(found -> listen(stream, found, selector.sequence()))
                         : CompletableFuture.completedFuture(present))
                 .thenCompose(heard -> heard.next(selector)
                         .orTimeout(MAX_SILENCE_SECONDS, TimeUnit.SECONDS)
@@ -130,21 +133,38 @@ final class DeliveredOrigin implements Origin {
         return listening;
     }
 
-    private CompletableFuture<Listening> listen(StreamAssignment stream, WantedConsumer found) {
+    /** Subscribes before the reset: another subscriber of the subject would have the consumer begin without this one. */
+    private CompletableFuture<Listening> listen(StreamAssignment stream, WantedConsumer found, long next) {
+        Listening begun = begin(stream, found);
         // The description comes once the stream's log has the consumer.
         return leaders.ask(new StreamRequest.DescribeConsumers(
                         stream.number(),
                         found.revision(),
                         List.of(found.config().name())))
-                .thenCompose(known -> leaders.ask(
-                        new StreamRequest.Propose(stream.number(), new StreamCommand.ResetConsumer(found.id(), 0, 0))))
+                .thenCompose(known -> leaders.ask(new StreamRequest.Propose(
+                        stream.number(),
+                        new StreamCommand.ResetConsumer(
+                                found.id(), hasPassed(known, next) ? Math.max(1, next) : 0, 0))))
                 .thenApply(response -> {
                     if (response instanceof StreamResponse.Replied replied
                             && replied.reply() instanceof StreamReply.Done) {
-                        return begin(stream, found);
+                        return begun;
                     }
                     throw new IllegalStateException("consumer " + found.config().name() + " can't begin: " + response);
+                })
+                .whenComplete((heard, failure) -> {
+                    if (failure != null) {
+                        end(begun);
+                    }
                 });
+    }
+
+    /** Whether the copy's own consumer is beyond what the copy lacks, as after a change of its subjects. */
+    private static boolean hasPassed(StreamResponse described, long next) {
+        return described instanceof StreamResponse.ConsumerStatuses statuses
+                && statuses.consumers().stream()
+                        .anyMatch(status ->
+                                SourcingConsumer.isOne(status.config()) && status.floorStreamSequence() >= next);
     }
 
     private synchronized Listening begin(StreamAssignment stream, WantedConsumer found) {
@@ -234,6 +254,11 @@ final class DeliveredOrigin implements Origin {
                 Matcher delivery = DELIVERY.matcher(message.reply());
                 if (delivery.matches()) {
                     Arrived one = Arrived.of(message, delivery);
+                    if (one.consumerSequence == 1) {
+                        beginAnew();
+                    } else if (lastConsumer == 0) {
+                        return; // from before the reset; otherwise the next heartbeat shows the gap
+                    }
                     isBroken |= one.consumerSequence != lastConsumer + 1;
                     lastConsumer = one.consumerSequence;
                     arrived.add(one);
@@ -253,17 +278,29 @@ final class DeliveredOrigin implements Origin {
             serve(isHeartbeat);
         }
 
+        private void beginAnew() {
+            arrived.clear();
+            heldBytes = 0;
+            lastConsumer = 0;
+            storedConsumer = 0;
+            answeredConsumer = 0;
+            isBroken = false;
+        }
+
         /** Gives the reader what it waits for; with a heartbeat also the news that there is nothing. */
         private void serve(boolean isHeartbeat) {
             CompletableFuture<Page> to;
             Page page = null;
+            String trouble = "a delivery of the consumer is missing";
             synchronized (this) {
                 MessageSelector selector = wanted;
                 if (selector == null) {
                     return;
                 }
                 to = reader;
-                if (!isBroken) {
+                if (holdsStrangers(selector)) {
+                    trouble = "the origin has other messages under sequences that the mirror has used";
+                } else if (!isBroken) {
                     dropStored(selector.sequence());
                     answerFlow();
                     Messages messages = messages(selector);
@@ -275,10 +312,19 @@ final class DeliveredOrigin implements Origin {
                 wanted = null;
             }
             if (page == null) {
-                to.completeExceptionally(new IllegalStateException("a delivery of the consumer is missing"));
+                to.completeExceptionally(new IllegalStateException(trouble));
             } else {
                 to.complete(page);
             }
+        }
+
+        /** Whether something counts as stored by its sequence that is newer than all of a mirror: it must not be acked. */
+        private boolean holdsStrangers(MessageSelector selector) {
+            return selector.timeNanos() > 0
+                    && arrived.stream()
+                            .map(Arrived::message)
+                            .takeWhile(message -> message.sequence() < selector.sequence())
+                            .anyMatch(message -> message.timeNanos() > selector.timeNanos());
         }
 
         private void dropStored(long next) {

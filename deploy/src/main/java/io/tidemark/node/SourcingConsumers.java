@@ -45,8 +45,8 @@ final class SourcingConsumers implements OriginStreams {
         this.domain = domain;
     }
 
-    /** A copy, by account and name, and the consumer that it needs on one origin. */
-    private record Need(String account, String copy, SourcingConsumer consumer) {}
+    /** A copy, and one of its sources. */
+    private record Need(String account, StreamConfig copy, StreamSource source) {}
 
     @Override
     public Origin open(String account, StreamConfig copy, StreamSource source) {
@@ -54,7 +54,7 @@ final class SourcingConsumers implements OriginStreams {
         if (source.consumer() != null) {
             return plain;
         }
-        Need need = need(account, copy, source);
+        Need need = new Need(account, copy, source);
         Origin delivered = streams.delivered(account, source, (origin, next) -> put(need, origin, next));
         return new Origin() {
             @Override
@@ -66,7 +66,7 @@ final class SourcingConsumers implements OriginStreams {
                     return CompletableFuture.failedFuture(missing);
                 }
                 boolean isPlain = origin.config().retention() == StreamConfig.Retention.LIMITS
-                        && !origin.consumers().containsKey(need.consumer.name());
+                        && !origin.consumers().containsKey(on(origin, need).name());
                 return (isPlain ? plain : delivered).read(selector);
             }
 
@@ -77,8 +77,8 @@ final class SourcingConsumers implements OriginStreams {
         };
     }
 
-    private Need need(String account, StreamConfig copy, StreamSource source) {
-        return new Need(account, copy.name(), SourcingConsumer.of(account, domain, copy, source));
+    private SourcingConsumer on(StreamAssignment origin, Need need) {
+        return SourcingConsumer.of(need.account, domain, need.copy, need.source, origin.consumers());
     }
 
     /** A consumer that is there keeps its position, and gets the source's subjects. */
@@ -86,19 +86,19 @@ final class SourcingConsumers implements OriginStreams {
         if (origin.config().isBeingRestored()) {
             return CompletableFuture.failedFuture(new IllegalStateException("stream is being restored"));
         }
-        String name = need.consumer.name();
+        String name = on(origin, need).name();
         WantedConsumer present = origin.consumers().get(name);
-        if (present != null
-                && present.config()
-                        .filterSubjects()
-                        .equals(need.consumer.source().subjects())) {
+        if (present != null && present.config().filterSubjects().equals(need.source.subjects())) {
             return CompletableFuture.completedFuture(present);
         }
         ConsumerConfigRequest request = present == null
-                ? need.consumer.request(
-                        start(next), "$JS.S." + ShortHash.of(origin.id().value() + name))
-                : need.consumer.request(
-                        present.config().start(), present.config().push().deliverSubject());
+                ? on(origin, need)
+                        .request(
+                                start(next), "$JS.S." + ShortHash.of(origin.id().value() + name))
+                : on(origin, need)
+                        .request(
+                                present.config().start(),
+                                present.config().push().deliverSubject());
         Checked<ConsumerConfig> checked = ConsumerConfigRules.complete(request, origin.config(), limits, name);
         if (checked instanceof Checked.Refused<ConsumerConfig> refused) {
             return CompletableFuture.failedFuture(
@@ -128,7 +128,7 @@ final class SourcingConsumers implements OriginStreams {
         // The copy may have gone while its consumer was made.
         release(need, meta.image());
         return meta.image().stream(origin)
-                .map(stream -> stream.consumers().get(need.consumer.name()))
+                .map(stream -> stream.consumers().get(on(stream, need).name()))
                 .orElseThrow(() -> new IllegalStateException("consumer not found"));
     }
 
@@ -146,20 +146,20 @@ final class SourcingConsumers implements OriginStreams {
                 before.config()
                         .origins()
                         .all()
-                        .forEach(source -> release(need(before.account(), before.config(), source), image));
+                        .forEach(source -> release(new Need(before.account(), before.config(), source), image));
             }
         }
         known = image.streams();
     }
 
     private void release(Need need, MetaImage image) {
-        StreamSource source = need.consumer.source();
+        StreamSource source = need.source;
         // The imports that led to another account's stream may be gone.
         Collection<StreamAssignment> origins = source.external() == null
                 ? image.stream(need.account, source.name()).stream().toList()
                 : image.streams().values();
         for (StreamAssignment origin : origins) {
-            WantedConsumer consumer = origin.consumers().get(need.consumer.name());
+            WantedConsumer consumer = origin.consumers().get(on(origin, need).name());
             if (consumer != null && !isNeeded(need, origin, image)) {
                 meta.submit(new MetaCommand.DeleteConsumer(origin.id(), consumer.id(), consumer.revision()))
                         .whenComplete((reply, failure) -> {
@@ -167,7 +167,7 @@ final class SourcingConsumers implements OriginStreams {
                                 LOG.warn(
                                         "the consumer of a former copy may have to be deleted by hand stream={} consumer={} cause={}",
                                         origin.config().name(),
-                                        need.consumer.name(),
+                                        on(origin, need).name(),
                                         failure.toString());
                             }
                         });
@@ -176,14 +176,25 @@ final class SourcingConsumers implements OriginStreams {
     }
 
     private boolean isNeeded(Need need, StreamAssignment origin, MetaImage image) {
-        StreamConfig copy = image.stream(need.account, need.copy)
+        StreamConfig copy = image.stream(need.account, need.copy.name())
                 .map(StreamAssignment::config)
                 .orElse(null);
+        String name = on(origin, need).name();
         return copy != null
                 && copy.origins().all().stream()
-                        .filter(source -> source.consumer() == null
-                                && source.name().equals(origin.config().name()))
-                        .anyMatch(source ->
-                                need(need.account, copy, source).consumer.name().equals(need.consumer.name()));
+                        .filter(source -> source.consumer() == null && mayLeadTo(origin, need.account, source))
+                        .anyMatch(source -> on(origin, new Need(need.account, copy, source))
+                                .name()
+                                .equals(name));
+    }
+
+    /** A source whose imports are missing for now may lead to any stream of its name. */
+    private boolean mayLeadTo(StreamAssignment origin, String account, StreamSource source) {
+        try {
+            return streams.find(account, source).id().equals(origin.id());
+        } catch (IllegalStateException missing) {
+            return source.external() != null
+                    && source.name().equals(origin.config().name());
+        }
     }
 }

@@ -82,6 +82,45 @@ final class DeliveredOriginTest {
         }
     }
 
+    @Test
+    void aMirrorAcksNothingOfALaterQueueThatItHasNoPlaceFor(@TempDir Path directory) throws IOException {
+        try (RunningNode node = new RunningNode(directory);
+                RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
+            queue(client, "flow_control");
+            client.request(
+                    "$JS.API.STREAM.CREATE.M", "{\"name\":\"M\",\"mirror\":" + THROUGH.formatted("to.copy") + "}");
+            assertThat(shown(client, "M", "\"messages\":5")).contains("\"messages\":5");
+
+            client.request("$JS.API.STREAM.DELETE.Q", "");
+            queue(client, "flow_control");
+
+            assertThat(shown(client, "M", "other messages")).contains("other messages under sequences");
+            assertThat(client.request("$JS.API.STREAM.INFO.Q", "")).contains("\"messages\":5");
+        }
+    }
+
+    @Test
+    void anotherSourceOfTheSameOriginCostsNoBacklog(@TempDir Path directory) throws IOException {
+        try (RunningNode node = new RunningNode(directory);
+                RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
+            String copy =
+                    "{\"name\":\"COPY\",\"discard\":\"new\",\"max_msgs\":%d,\"sources\":[{\"name\":\"I\",\"filter_subject\":\"a\"}%s]}";
+            client.request(
+                    "$JS.API.STREAM.CREATE.I",
+                    "{\"name\":\"I\",\"subjects\":[\"a\",\"b\"],\"retention\":\"interest\"}");
+            client.request("$JS.API.STREAM.CREATE.COPY", copy.formatted(1, ""));
+            assertThat(shown(client, "I", "\"consumer_count\":1")).contains("\"consumer_count\":1");
+            for (int i = 0; i < 5; i++) {
+                client.request("a", "m");
+            }
+
+            client.request(
+                    "$JS.API.STREAM.UPDATE.COPY", copy.formatted(10, ",{\"name\":\"I\",\"filter_subject\":\"b\"}"));
+
+            assertThat(shown(client, "COPY", "\"messages\":5")).contains("\"messages\":5");
+        }
+    }
+
     private static void queue(RawClient client, String acks) throws IOException {
         client.request("$JS.API.STREAM.CREATE.Q", "{\"name\":\"Q\",\"subjects\":[\"q\"],\"retention\":\"workqueue\"}");
         assertThat(client.request("$JS.API.CONSUMER.DURABLE.CREATE.Q.C", CONSUMER.formatted(acks)))

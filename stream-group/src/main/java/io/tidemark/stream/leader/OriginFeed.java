@@ -43,6 +43,9 @@ final class OriginFeed {
             new MessageSelector(MessageSelector.Kind.NEXT, 1, 0, List.of(), 1, 0, 0, 0);
     private static final long RETRY_NANOS = 1_000_000_000L;
 
+    /** No origin has this id: whichever answers next is looked at anew. */
+    private static final String UNSURE = "?";
+
     private final LeaderScope scope;
     private final LeaderLog log;
     private final OriginReader.Origin origin;
@@ -104,7 +107,7 @@ final class OriginFeed {
         MessageSelector selector = new MessageSelector(
                 isByTime ? MessageSelector.Kind.SINCE : MessageSelector.Kind.AWAITED,
                 next,
-                isByTime ? source.startTimeNanos() : 0,
+                isByTime ? source.startTimeNanos() : newestMirroredNanos(),
                 subjects,
                 PAGE_MESSAGES,
                 PAGE_BYTES,
@@ -181,6 +184,16 @@ final class OriginFeed {
         error = awaitsRoom ? "" : "not stored: " + reason.description();
     }
 
+    /** By this a consumer's origin tells what the mirror has from what a later stream of that name holds under the same sequences. */
+    private long newestMirroredNanos() {
+        if (!isMirror || recorded == 0) {
+            return 0;
+        }
+        try (View view = log.localView()) {
+            return new StreamReader(view, scope.stream()).lastTimeNanos();
+        }
+    }
+
     private long lastStored() {
         try (View view = log.localView()) {
             return new StreamReader(view, scope.stream()).lastSequence();
@@ -196,7 +209,7 @@ final class OriginFeed {
 
     /** Returns whether another stream than before has the origin's name. Otherwise it is known from then on. */
     private boolean isOther(String newOriginId) {
-        boolean isOther = copied(newOriginId) != recorded;
+        boolean isOther = !originId.isEmpty() || copied(newOriginId) != recorded;
         if (!isOther) {
             originId = newOriginId;
         }
@@ -223,7 +236,28 @@ final class OriginFeed {
             next = recorded + 1;
         } else if (!isRestored) {
             next = source.startSequence();
+        } else {
+            read(
+                    new MessageSelector(MessageSelector.Kind.SINCE, 0, first.createdAtNanos(), List.of(), 1, 0, 0, 0),
+                    this::goOnBehindBackup);
+            return;
         }
+        pause(nowNanos.getAsLong(), 0);
+    }
+
+    /** The backup may end before what was copied of the former stream: its sequences behind that are new messages'. */
+    private void goOnBehindBackup(OriginStreams.@Nullable Page since, @Nullable Throwable failure) {
+        if (since == null) {
+            originId = UNSURE;
+            pause(nowNanos.getAsLong(), RETRY_NANOS);
+            return;
+        }
+        Messages page = since.messages();
+        next = Math.min(
+                next,
+                page.messages().isEmpty()
+                        ? page.lastSequence() + 1
+                        : page.messages().get(0).sequence());
         pause(nowNanos.getAsLong(), 0);
     }
 

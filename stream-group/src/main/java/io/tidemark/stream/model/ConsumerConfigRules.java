@@ -148,7 +148,7 @@ public final class ConsumerConfigRules {
                 raw.headersOnly(),
                 pullLimits(raw, limits),
                 push(raw, request.pedantic()),
-                inactiveThreshold(raw.inactiveThresholdNanos(), namedBy, stream),
+                SourcingConsumer.isOne(raw) ? 0 : inactiveThreshold(raw.inactiveThresholdNanos(), namedBy, stream),
                 raw.replicas(),
                 raw.memoryStorage(),
                 raw.direct(),

@@ -14,21 +14,39 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
     private static final String OF_MIRROR = "_nats.mirror.";
     private static final String OF_SOURCE = "_nats.src.";
 
-    /** The consumer for one origin of a copy; {@code domain} is empty for none. */
-    public static SourcingConsumer of(String account, String domain, StreamConfig copy, StreamSource source) {
+    /**
+     * The consumer for one origin of a copy. Its name depends on whether the copy has more sources of that origin; one that is
+     * there keeps its name when that changes.
+     *
+     * @param domain empty for none
+     * @param present the origin's consumers
+     */
+    public static SourcingConsumer of(
+            String account, String domain, StreamConfig copy, StreamSource source, WantedConsumers present) {
         boolean isMirror = copy.origins().mirror() != null;
         String id = ShortHash.of(copy.name() + " " + account + (domain.isEmpty() ? "" : " " + domain));
-        long namesakes = copy.origins().sources().stream()
-                .filter(other -> other.name().equals(source.name()))
-                .count();
-        String name =
-                isMirror ? "JS_MIRROR_" + id : "JS_SRC_" + ShortHash.of(namesakes > 1 ? id + " " + source.key() : id);
+        String name = isMirror ? "JS_MIRROR_" + id : nameOfSource(id, copy, source, present);
         String prefix = isMirror ? OF_MIRROR : OF_SOURCE;
         Map<String, String> metadata = new TreeMap<>(Map.of(prefix + "stream", copy.name(), prefix + "acc", account));
         if (!domain.isEmpty()) {
             metadata.put(prefix + "domain", domain);
         }
         return new SourcingConsumer(name, metadata, source);
+    }
+
+    private static String nameOfSource(String id, StreamConfig copy, StreamSource source, WantedConsumers present) {
+        String alone = "JS_SRC_" + ShortHash.of(id);
+        String amongOthers = "JS_SRC_" + ShortHash.of(id + " " + source.key());
+        List<StreamSource> namesakes = copy.origins().sources().stream()
+                .filter(other -> other.name().equals(source.name()))
+                .toList();
+        WantedConsumer former = present.get(alone);
+        boolean inherits = former != null
+                && namesakes.stream()
+                        .filter(other -> other.subjects().equals(former.config().filterSubjects()))
+                        .limit(1)
+                        .anyMatch(source::equals);
+        return !present.containsKey(amongOthers) && (namesakes.size() == 1 || inherits) ? alone : amongOthers;
     }
 
     /** Whether a consumer is of this kind: it counts against no limit, and shares a work queue's messages with others. */

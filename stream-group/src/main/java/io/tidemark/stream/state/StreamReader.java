@@ -156,6 +156,11 @@ public final class StreamReader {
         return blocks().totals().lastSequence;
     }
 
+    /** When the last message was stored, whether it is there or not. */
+    public long lastTimeNanos() {
+        return totals().lastTimeNanos;
+    }
+
     /** The last matching message; null where there is none. */
     public @Nullable StoredMessage last(SubjectFilter filter) {
         if (isEverything(filter) || hasWildcard(filter)) {

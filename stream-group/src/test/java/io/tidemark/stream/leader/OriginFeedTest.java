@@ -218,6 +218,20 @@ class OriginFeedTest {
     }
 
     @Test
+    void whatAnOriginStoresBehindAnOlderBackupIsCopied() {
+        OtherStream origin = new OtherStream().hold(1, "a", "").hold(2, "a", "").hold(3, "a", "");
+        LeaderHarness stream = copying(new StreamOrigins(null, List.of(source(0, ""))), origin);
+
+        origin.messages.subList(1, 3).clear();
+        origin.id = "restored";
+        origin.createdAtNanos = 2 * SECOND;
+        origin.hold(2, "b", "").hold(3, "b", "").hold(4, "b", "");
+        stream.pass(SECOND);
+
+        assertThat(stream.stored()).hasSize(6);
+    }
+
+    @Test
     void aFullStreamWaitsForRoom() {
         OtherStream origin = new OtherStream();
         for (int i = 1; i <= 5; i++) {
