@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ratis.RatisHost;
 import java.util.Optional;
@@ -57,7 +58,8 @@ final class ReplicaHealth {
     void reviewOutdated() {
         if (host.runs().isOutdated()
                 && meta.group().filter(group -> host.hasCaughtUp(group.id())).isPresent()
-                && carried().noneMatch(this::isBehind)) {
+                && carried().noneMatch(this::isBehind)
+                && firstOfEachGroup().noneMatch(this::isLeavingBehind)) {
             host.runs().caughtUp();
         }
     }
@@ -70,14 +72,24 @@ final class ReplicaHealth {
                 && !isDamaged(stream);
     }
 
+    /** A replica that is being moved away still votes. */
+    private boolean isLeavingBehind(StreamAssignment stream) {
+        return stream.replicas().healing().get(host.self()) == Healing.RETIRING
+                && !host.hasCaughtUp(stream.group())
+                && !isDamaged(stream);
+    }
+
     private boolean isDamaged(StreamAssignment stream) {
         return host.damaged().containsKey(stream.group());
     }
 
     /** The first stream of each group that this node is a peer of. */
     private Stream<StreamAssignment> carried() {
+        return firstOfEachGroup().filter(stream -> stream.peers().contains(host.self()));
+    }
+
+    private Stream<StreamAssignment> firstOfEachGroup() {
         return meta.image().streams().groups().stream()
-                .map(group -> group.iterator().next())
-                .filter(stream -> stream.peers().contains(host.self()));
+                .map(group -> group.iterator().next());
     }
 }

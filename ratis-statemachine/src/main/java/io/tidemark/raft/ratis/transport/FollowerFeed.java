@@ -487,11 +487,13 @@ final class FollowerFeed extends LogAppenderBase {
     private void match(FollowerAnswer answer) {
         long committed = Math.min(answer.commitIndex(), getRaftLog().getLastCommittedIndex());
         long held = Math.max(answer.matchIndex(), committed);
+        ShortcutDivision division = (ShortcutDivision) getServer();
+        // Before it counts: two that answer at once would each take the other for the quicker one.
+        boolean isSpare = division.isSpare(getLeaderState(), getFollower(), held);
         if (getFollower().updateMatchIndex(held)) {
             getFollower().updateNextIndex(held + 1);
-            ShortcutDivision division = (ShortcutDivision) getServer();
             division.matched(getLeaderState(), getFollower());
-            trailing.answered(division.isSpare(getLeaderState(), getFollower()));
+            trailing.answered(isSpare);
         }
     }
 

@@ -381,10 +381,10 @@ public final class ShortcutDivision extends RaftServerImpl {
         }
     }
 
-    /** Whether the leader and the other voters are a majority that holds this follower's entries, and nobody waits for it. */
-    public boolean isSpare(LeaderState state, FollowerInfo follower) {
+    /** Whether the leader and the other voters are a majority that holds the entry, and nobody waits for this follower. */
+    public boolean isSpare(LeaderState state, FollowerInfo follower, long index) {
         Voters known = machine.isAwaitedOnFollowers() ? null : voters((LeaderStateImpl) state);
-        return known != null && known.doWithout(follower);
+        return known != null && known.doWithout(follower, index);
     }
 
     /** On the thread that has learnt of it. Where members change, more follows from a commit: that is left to Ratis. */

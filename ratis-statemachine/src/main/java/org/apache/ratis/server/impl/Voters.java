@@ -25,10 +25,10 @@ record Voters(LeaderStateImpl leader, RaftConfigurationImpl configuration, List<
         return isComplete ? new Voters(leader, configuration, others) : null;
     }
 
-    boolean doWithout(FollowerInfo follower) {
+    boolean doWithout(FollowerInfo follower, long index) {
         int holding = 1;
         for (FollowerInfo other : others) {
-            holding += !other.equals(follower) && other.getMatchIndex() >= follower.getMatchIndex() ? 1 : 0;
+            holding += !other.equals(follower) && other.getMatchIndex() >= index ? 1 : 0;
         }
         return 2 * holding > others.size() + 1 && others.contains(follower);
     }
