@@ -42,9 +42,17 @@ final class Cut {
         removal = new Removal(content, position, batch, effects);
     }
 
-    /** Cuts off the blocks that end below a sequence. Returns how many messages went. */
+    /** Cuts off what lies below a sequence. Returns how many messages went. */
     long below(long sequence, Cause cause) {
-        return cut(cause, 1, info -> info.lastSequence() < sequence);
+        if (!isWorthIt(1, info -> info.lastSequence() < sequence)) {
+            return 0;
+        }
+        // The block that stays in part comes first: behind the cut, each of its subjects would have to be counted anew.
+        BlockInfo last = content.blocks.holding(batch, sequence);
+        for (long at = sequence - 1; last != null && last.holds(at); at--) {
+            removal.mark(last, at);
+        }
+        return removal.commit(cause) + cut(cause);
     }
 
     /** Cuts off the blocks that the stream's limits have no room for. */
@@ -52,36 +60,38 @@ final class Cut {
         StreamLimits limits = content.config.limits();
         long excessMessages = Limits.excessMessages(limits, totals);
         long excessBytes = Limits.excessBytes(limits, totals);
-        if (limits.discard() == Discard.OLD && !content.isRemoving) {
-            cut(
-                    Cause.LIMITS,
-                    1,
-                    info -> messages + info.live() <= excessMessages || bytes + info.liveBytes() <= excessBytes);
+        if (limits.discard() == Discard.OLD
+                && !content.isRemoving
+                && isWorthIt(
+                        1,
+                        info -> messages + info.live() <= excessMessages || bytes + info.liveBytes() <= excessBytes)) {
+            cut(Cause.LIMITS);
         }
     }
 
     /** Cuts off the blocks that were stored at or before a time, unless their subjects are to get markers. */
     void expired(long cutoffNanos) {
-        if (content.config.features().deleteMarkerTtlNanos() == 0) {
-            cut(
-                    Cause.AGE,
-                    USUAL_EXPIRY,
-                    info -> info.lastTimeNanos() <= cutoffNanos
-                            && info.ageless().isEmpty());
+        if (content.config.features().deleteMarkerTtlNanos() == 0
+                && isWorthIt(
+                        USUAL_EXPIRY,
+                        info -> info.lastTimeNanos() <= cutoffNanos
+                                && info.ageless().isEmpty())) {
+            cut(Cause.AGE);
         }
     }
 
-    /** Does nothing where so many commands would remove the same one by one. */
-    private long cut(Cause cause, long commands, Predicate<BlockInfo> goes) {
+    /** Measures the blocks that would go. False where so many commands would remove the same one by one. */
+    private boolean isWorthIt(long commands, Predicate<BlockInfo> goes) {
         if (!content.follows(Rules.FORMAT_6)
                 || totals.mayOverlap()
                 || isLittle(totals.messages, totals.bytes, commands)) {
-            return 0;
+            return false;
         }
         measure(goes);
-        if (isLittle(messages, bytes, commands) || sweep.isRepairing()) {
-            return 0;
-        }
+        return !isLittle(messages, bytes, commands) && !sweep.isRepairing();
+    }
+
+    private long cut(Cause cause) {
         SequenceRange range = new SequenceRange(totals.firstSequence, end - 1);
         content.blocks.clearBelow(batch, end);
         totals.cutAt = end;

@@ -155,6 +155,17 @@ final class BoundedWorkTest {
     }
 
     @Test
+    void aPurgeIntoTheMiddleOfABlockCountsNoSubjectAnew() {
+        configure("").accept(this);
+        fill(BLOCK);
+
+        FrameOutcome outcome = stream.frame(Purge.inSteps("", MANY / 2, 0));
+
+        assertThat(outcome).isEqualTo(new FrameOutcome.Purged(MANY / 2 - 1));
+        assertBounded();
+    }
+
+    @Test
     void aFilteredConsumerWithoutAcksLetsGoOfAllThatItHasRead() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(
