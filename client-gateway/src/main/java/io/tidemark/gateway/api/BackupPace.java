@@ -2,16 +2,19 @@ package io.tidemark.gateway.api;
 
 /** Lets a backup rest between its pages while its stream is busy, so that publishers keep nine tenths of their rate. */
 final class BackupPace {
-    private static final int REST_PER_WORK = 12;
+    /** A backup takes one part in so many of a node's processors. */
+    private static final int SHARE = 12;
     /** A page that took long has mostly waited for its client. */
     private static final long MAX_REST_NANOS = 500_000_000L;
     /** A stream is busy from one message in this time on. */
     private static final long BUSY_GAP_NANOS = 2_000_000L;
 
+    private final int restPerWork;
     private long lastSequence;
     private long lookedAtNanos;
 
-    BackupPace(long lastSequence, long nowNanos) {
+    BackupPace(int processors, long lastSequence, long nowNanos) {
+        restPerWork = Math.max(0, SHARE / processors - 1);
         this.lastSequence = lastSequence;
         lookedAtNanos = nowNanos;
     }
@@ -21,6 +24,6 @@ final class BackupPace {
         boolean isBusy = sequence - lastSequence > (nowNanos - lookedAtNanos) / BUSY_GAP_NANOS;
         lastSequence = sequence;
         lookedAtNanos = nowNanos;
-        return isBusy ? Math.min(MAX_REST_NANOS, REST_PER_WORK * (nowNanos - begunAtNanos)) : 0;
+        return isBusy ? Math.min(MAX_REST_NANOS, restPerWork * (nowNanos - begunAtNanos)) : 0;
     }
 }

@@ -140,7 +140,8 @@ final class SnapshotJob {
                                 consumer.config().name(), BackupJson.consumer(consumer, state.lastSequence())),
                         nowNanos);
             }
-            BackupPace pace = new BackupPace(state.lastSequence(), System.nanoTime());
+            BackupPace pace =
+                    new BackupPace(Runtime.getRuntime().availableProcessors(), state.lastSequence(), System.nanoTime());
             long next = Math.max(1, state.firstSequence());
             while (next <= state.lastSequence()) {
                 long begunAtNanos = System.nanoTime();

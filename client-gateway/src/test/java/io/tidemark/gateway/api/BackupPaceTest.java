@@ -9,10 +9,10 @@ final class BackupPaceTest {
 
     @Test
     void aBackupRestsOnlyWhileItsStreamIsBusy() {
-        BackupPace pace = new BackupPace(100, 0);
+        BackupPace pace = new BackupPace(2, 100, 0);
 
         assertThat(pace.restNanos(101, 0, 10 * MILLI)).isZero();
-        assertThat(pace.restNanos(201, 10 * MILLI, 20 * MILLI)).isEqualTo(120 * MILLI);
+        assertThat(pace.restNanos(201, 10 * MILLI, 20 * MILLI)).isEqualTo(50 * MILLI);
         assertThat(pace.restNanos(205, 140 * MILLI, 150 * MILLI)).isZero();
     }
 }
