@@ -42,14 +42,20 @@ public final class Backup implements Activity {
         List<Chore> publishers = IntStream.range(0, 16)
                 .mapToObj(i -> new Chore(connection, "p" + i, Duration.ZERO, round -> List.of(publish)))
                 .toList();
-        long enough = run.load().operations() / 4;
-        double alone = rate(run, publishers, Activity.until(() -> Chore.rounds(publishers) >= enough, "too few acks"));
+        double before = rateAlone(run, publishers);
         long beginAt = System.nanoTime();
         double beside = rate(run, publishers, new Backup(run.connect(), run.stream()));
+        double seconds = (System.nanoTime() - beginAt) / 1e9;
+        double alone = (before + rateAlone(run, publishers)) / 2;
         return new Figures()
                 .put("msg/s", beside)
-                .put("of the rate before %", 100 * beside / alone)
-                .put("backup s", (System.nanoTime() - beginAt) / 1e9);
+                .put("of the rate before and after %", 100 * beside / alone)
+                .put("backup s", seconds);
+    }
+
+    private static double rateAlone(Run run, List<Chore> publishers) throws IOException {
+        long enough = Chore.rounds(publishers) + run.load().operations() / 2;
+        return rate(run, publishers, Activity.until(() -> Chore.rounds(publishers) >= enough, "too few acks"));
     }
 
     private static double rate(Run run, List<Chore> publishers, Activity during) throws IOException {

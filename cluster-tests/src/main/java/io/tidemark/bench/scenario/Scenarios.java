@@ -43,7 +43,7 @@ public final class Scenarios {
                         CorePublish::run),
                 warm("core-request", "core request and reply, each after the one before", 1, 20, CoreRequest::run),
                 warm("connect", "up to 9,000 clients connect, one after the other", 1, 20, Connecting::run),
-                warm("backup", "R3: publish while a million messages are backed up", 3, 1, Backup::besidePublishers),
+                warm("backup", "R3: publish while the stream is backed up", 3, 1, Backup::besidePublishers),
                 warm("create-streams", "create R3 streams, one after the other", 3, 4000, Creation.STREAMS),
                 warm(
                         "create-consumers",

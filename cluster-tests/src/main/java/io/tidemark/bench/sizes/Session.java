@@ -11,10 +11,8 @@ import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.EventLoop;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,21 +84,14 @@ final class Session {
                         Optional.of(diskBytes(server.get().nodes().get(0).directory()) / size));
     }
 
-    private static long diskBytes(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.mapToLong(Session::sizeOf).sum();
-        }
-    }
-
-    /** 0 for what has gone meanwhile, and for what is no file. */
-    private static long sizeOf(Path file) {
-        try {
-            return Files.isRegularFile(file) ? Files.size(file) : 0;
-        } catch (java.nio.file.NoSuchFileException gone) {
-            return 0;
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+    /** What goes during the walk counts as nothing. */
+    private static long diskBytes(Path path) {
+        String[] names = path.toFile().list();
+        return names == null
+                ? path.toFile().length()
+                : Stream.of(names)
+                        .mapToLong(name -> diskBytes(path.resolve(name)))
+                        .sum();
     }
 
     /** Something that talks to the server. */
