@@ -6,6 +6,7 @@ import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamRequest;
+import io.tidemark.stream.command.StreamRequest.Acks;
 import io.tidemark.stream.command.StreamRequest.DescribeConsumers;
 import io.tidemark.stream.command.StreamRequest.DescribeStream;
 import io.tidemark.stream.command.StreamRequest.Pull;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * others in turn. The first attempt leaves on the caller's thread, so that it stays behind what the caller sent to that node before.
  *
  * <p>A leader that is paused or cut off doesn't answer, and its link breaks only after a while. So what waits for it ends
- * as soon as a replica here knows another one: reads are asked again, all else has an unknown outcome. What pauses between
+ * as soon as a replica here knows another one: reads and plain acks are offered again, all else has an unknown outcome. What pauses between
  * two attempts goes on at once. What is for a stream that was deleted is refused.
  */
 public final class RoutedStreamClient implements StreamClient {
@@ -115,7 +116,7 @@ public final class RoutedStreamClient implements StreamClient {
 
     /** One request until its answer. Attempts follow one another; the deadline may end it between them. */
     private final class Exchange {
-        private final StreamRequest request;
+        private volatile StreamRequest request;
         private final long deadlineAtNanos;
         private final CompletableFuture<StreamResponse> result = new CompletableFuture<>();
         private final AtomicBoolean askedInVain = new AtomicBoolean();
@@ -220,7 +221,7 @@ public final class RoutedStreamClient implements StreamClient {
                 // silent.
                 leaders.remove(request.stream(), target);
             }
-            if (!refusal.certainlyNotProposed() && !isRead()) {
+            if (!refusal.certainlyNotProposed() && !keepRepeatable()) {
                 result.completeExceptionally(refusal);
                 return;
             }
@@ -228,7 +229,14 @@ public final class RoutedStreamClient implements StreamClient {
             retry(follow && attempts == 1 ? 0 : backoffNanos());
         }
 
-        private boolean isRead() {
+        /** Leaves of the request what may be done twice. False where that is nothing. */
+        private boolean keepRepeatable() {
+            Acks again = request instanceof Acks acks ? acks.repeatable() : null;
+            if (again != null) {
+                request = again;
+                encoded = null;
+                return true;
+            }
             return request instanceof DescribeStream
                     || request instanceof DescribeConsumers
                     || request instanceof ReadMessages;

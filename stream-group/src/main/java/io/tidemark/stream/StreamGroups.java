@@ -47,7 +47,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -291,7 +293,7 @@ public final class StreamGroups implements LocalStreams {
     private CompletableFuture<StreamResponse> answer(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, StreamRequest request) {
         if (request instanceof StreamRequest.Acks acks) {
-            return tell(hosted, group, request, leader -> leader.acks(acks.consumer(), acks.acks(), now()));
+            return whenReady(hosted, group, request, (leader, answer) -> take(leader, group, acks, answer));
         }
         if (request instanceof StreamRequest.Pull pull) {
             return tell(
@@ -388,23 +390,49 @@ public final class StreamGroups implements LocalStreams {
             Group<StreamEntry, StreamReply> group,
             StreamRequest request,
             Predicate<StreamLeader> taking) {
+        return whenReady(hosted, group, request, (leader, answer) -> answer.accept(taken(taking.test(leader))));
+    }
+
+    private static CompletableFuture<StreamResponse> whenReady(
+            HostedGroup hosted,
+            Group<StreamEntry, StreamReply> group,
+            StreamRequest request,
+            BiConsumer<StreamLeader, Consumer<StreamResponse>> serve) {
         CompletableFuture<StreamResponse> response = new CompletableFuture<>();
         hosted.withLeader(request.stream(), leader -> {
             if (leader == null) {
                 response.complete(notLeader(group));
             } else {
-                leader.whenReady(() -> response.complete(tell(leader, group, taking)));
+                leader.whenReady(() -> {
+                    if (leader.isStopped()) {
+                        response.complete(notLeader(group));
+                    } else {
+                        serve.accept(leader, response::complete);
+                    }
+                });
             }
         });
         return response;
     }
 
-    private static StreamResponse tell(
-            StreamLeader leader, Group<StreamEntry, StreamReply> group, Predicate<StreamLeader> taking) {
-        if (leader.isStopped()) {
-            return notLeader(group);
-        }
-        return taking.test(leader)
+    /** Answers behind the clients' confirmations, so that who asks can offer the acks to the next leader until then. */
+    private void take(
+            StreamLeader leader,
+            Group<StreamEntry, StreamReply> group,
+            StreamRequest.Acks acks,
+            Consumer<StreamResponse> answer) {
+        boolean isKnown = leader.acks(acks.consumer(), acks.acks(), now());
+        leader.whenConfirmed(
+                acks.consumer(),
+                () -> answer.accept(
+                        leader.isStopped()
+                                ? new StreamResponse.NotNow(
+                                        Reason.UNKNOWN_OUTCOME, "not the leader any more", leaderOf(group))
+                                : taken(isKnown)));
+    }
+
+    private static StreamResponse taken(boolean isKnown) {
+        return isKnown
                 ? new StreamResponse.Accepted()
                 : new StreamResponse.Refused(JetStreamApiError.CONSUMER_NOT_FOUND.rejected());
     }

@@ -9,11 +9,14 @@ import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamRequest;
+import io.tidemark.stream.command.StreamRequest.Ack;
+import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -104,6 +107,31 @@ final class RoutedStreamClientTest {
 
         assertThat(client(SECOND, THIRD).ask(REQUEST, LONG).join()).isEqualTo(new StreamResponse.Accepted());
         assertThat(nodes.asked).containsExactly(SECOND, THIRD);
+    }
+
+    @Test
+    void ofAcksWithAnUnknownOutcomeTheNextLeaderGetsThoseThatMayComeTwice() {
+        nodes.answers.put(SECOND, () -> failed(Reason.UNKNOWN_OUTCOME));
+        nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
+        Ack ack = new Ack(Ack.AckKind.ACK, 1, 1, 1, -1, "", "confirm", null);
+        Ack nak = new Ack(Ack.AckKind.NAK, 2, 2, 1, -1, "", "", null);
+        StreamRequest both = new StreamRequest.Acks(7, "c", List.of(ack, nak));
+
+        assertThat(client(SECOND, THIRD).ask(both, LONG).join()).isEqualTo(new StreamResponse.Accepted());
+        assertThat(nodes.sent).containsExactly(both, new StreamRequest.Acks(7, "c", List.of(ack)));
+    }
+
+    @Test
+    void aLongPullIsOrphanedOnceWhenItsLeadersNodeIsGone() {
+        nodes.answers.put(SECOND, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
+        RoutedStreamClient client = client(SECOND, THIRD);
+        StreamRequest.Pull pull =
+                new StreamRequest.Pull(7, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, ""));
+        client.ask(pull, LONG).join();
+
+        assertThat(client.orphanedPulls(Set.of("n2"))).isEmpty();
+        assertThat(client.orphanedPulls(Set.of("n3"))).containsExactly(pull);
+        assertThat(client.orphanedPulls(Set.of())).isEmpty();
     }
 
     @Test
@@ -231,7 +259,7 @@ final class RoutedStreamClientTest {
         assertThat(waiting.join()).isEqualTo(new StreamResponse.Refused(JetStreamApiError.STREAM_NOT_FOUND.rejected()));
     }
 
-    private StreamClient client(PeerId... replicas) {
+    private RoutedStreamClient client(PeerId... replicas) {
         return new RoutedStreamClient(SELF, nodes, nodes, new Placed(stream -> List.of(replicas)), timer);
     }
 
@@ -281,6 +309,7 @@ final class RoutedStreamClientTest {
         private final Map<PeerId, Supplier<CompletableFuture<StreamResponse>>> answers = new ConcurrentHashMap<>();
         private final List<PeerId> asked = new CopyOnWriteArrayList<>();
         private final List<Thread> threads = new CopyOnWriteArrayList<>();
+        private final List<StreamRequest> sent = new CopyOnWriteArrayList<>();
         private boolean hostedHere;
         private LeaderWatcher watcher = (stream, leader) -> {};
 
@@ -302,6 +331,7 @@ final class RoutedStreamClientTest {
         @Override
         public CompletableFuture<Bytes> call(PeerId node, Bytes request) {
             assertThat(StreamCodec.decodeRequest(request).stream()).isEqualTo(REQUEST.stream());
+            sent.add(StreamCodec.decodeRequest(request));
             return answer(node).thenApply(StreamCodec::encode);
         }
 

@@ -18,10 +18,21 @@ public sealed interface StreamRequest {
      */
     record Propose(int stream, StreamCommand command) implements StreamRequest {}
 
-    /** Acks of one consumer, in order of arrival. Answered by {@link StreamResponse.Accepted}; double acks through the outbox. */
+    /**
+     * Acks of one consumer, in order of arrival. Those that ask for an answer get it through the outbox; {@link
+     * StreamResponse.Accepted} follows.
+     */
     record Acks(int stream, String consumer, List<Ack> acks) implements StreamRequest {
         public Acks {
             acks = List.copyOf(acks);
+        }
+
+        /** Those that a repetition doesn't harm; null where there are none. */
+        public @Nullable Acks repeatable() {
+            List<Ack> harmless = acks.stream()
+                    .filter(ack -> ack.kind() == Ack.AckKind.ACK || ack.kind() == Ack.AckKind.IN_PROGRESS)
+                    .toList();
+            return harmless.isEmpty() ? null : new Acks(stream, consumer, harmless);
         }
     }
 

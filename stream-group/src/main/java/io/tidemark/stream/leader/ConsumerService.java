@@ -162,6 +162,11 @@ abstract class ConsumerService {
 
     abstract void ack(Ack ack, RunView view, long nowNanos);
 
+    /** Runs {@code then} once the acks that ask for an answer have it, or this has stopped. */
+    void whenConfirmed(Runnable then) {
+        then.run();
+    }
+
     /** {@code lastStream} and {@code lastConsumer} are what the client has got, where it says so; else 0. */
     void flowControl(String reply, long lastStream, long lastConsumer, long nowNanos) {
         inactivity.used(nowNanos);

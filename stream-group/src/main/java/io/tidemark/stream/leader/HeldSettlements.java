@@ -19,6 +19,8 @@ final class HeldSettlements {
 
     private static final int MAX_PER_ENTRY = 1024;
 
+    final AwaitedAcks awaited = new AwaitedAcks();
+
     private final ArrayDeque<Settling> held = new ArrayDeque<>();
     /** {@link Long#MIN_VALUE}: at once. */
     private long dueAtNanos = Long.MAX_VALUE;
@@ -26,11 +28,13 @@ final class HeldSettlements {
     /** An ack; {@code reply} is empty where the client doesn't wait for an answer. */
     void add(Settlement settlement, String reply, long nowNanos) {
         held.addLast(new Settling(settlement, reply));
+        awaited.taken(reply);
         dueAtNanos = reply.isEmpty() ? Math.min(dueAtNanos, nowNanos + HOLD_NANOS) : Long.MIN_VALUE;
     }
 
     void addUrgent(Settlement settlement, String reply) {
         held.addLast(new Settling(settlement, reply));
+        awaited.taken(reply);
         dueAtNanos = Long.MIN_VALUE;
     }
 
@@ -69,11 +73,16 @@ final class HeldSettlements {
         return taken;
     }
 
-    /** Puts back, in front, what didn't reach the log. */
-    void giveBack(List<Settling> failed) {
+    /** Puts back, in front, what didn't reach the log; where it may have, only what a repetition doesn't harm. */
+    void giveBack(List<Settling> failed, boolean certainlyNot) {
         for (int i = failed.size() - 1; i >= 0; i--) {
-            held.addFirst(failed.get(i));
-            dueAtNanos = Long.MIN_VALUE;
+            Settling settling = failed.get(i);
+            if (certainlyNot || isRepeatable(settling.settlement())) {
+                held.addFirst(settling);
+                dueAtNanos = Long.MIN_VALUE;
+            } else {
+                awaited.ended(settling.reply());
+            }
         }
     }
 
@@ -86,7 +95,7 @@ final class HeldSettlements {
                 .toList();
     }
 
-    static boolean isRepeatable(Settlement settlement) {
+    private static boolean isRepeatable(Settlement settlement) {
         return settlement.kind() == Settlement.Kind.ACK || settlement.kind() == Settlement.Kind.TERMINATE;
     }
 

@@ -166,6 +166,12 @@ final class RecordedConsumer extends ConsumerService {
     void stop(String status) {
         super.stop(status);
         outgoing.close();
+        settlements.awaited.stop();
+    }
+
+    @Override
+    void whenConfirmed(Runnable then) {
+        settlements.awaited.whenEnded(then);
     }
 
     @Override
@@ -467,8 +473,11 @@ final class RecordedConsumer extends ConsumerService {
                 isStale |= !isRecorded;
             }
         }
-        if (outcome.known()) {
-            progress.settlements().forEach(settling -> client.confirm(settling.reply()));
+        for (Settling settling : progress.settlements()) {
+            if (outcome.known()) {
+                client.confirm(settling.reply());
+            }
+            settlements.awaited.ended(settling.reply());
         }
         hasMore = true;
         refresh(view, nowNanos);
@@ -509,10 +518,7 @@ final class RecordedConsumer extends ConsumerService {
     @Override
     void failed(Progress progress, boolean certainlyNot, RunView view, long nowNanos) {
         inFlight--;
-        // Acks are offered again: repeated, they change nothing.
-        settlements.giveBack(progress.settlements().stream()
-                .filter(settling -> certainlyNot || HeldSettlements.isRepeatable(settling.settlement()))
-                .toList());
+        settlements.giveBack(progress.settlements(), certainlyNot);
         progress.deliveries().forEach(this::forget);
         isStale = true;
         refresh(view, nowNanos);

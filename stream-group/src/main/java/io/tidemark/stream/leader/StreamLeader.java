@@ -326,6 +326,16 @@ public final class StreamLeader {
         return true;
     }
 
+    /** Runs {@code then} once the consumer's acks that ask for an answer have it, or it isn't served here any more. */
+    public void whenConfirmed(String consumer, Runnable then) {
+        ConsumerService service = consumers.named(consumer);
+        if (service == null) {
+            then.run();
+        } else {
+            service.whenConfirmed(then);
+        }
+    }
+
     /** A pull request to a consumer, by name. Returns false where there is no such consumer here. */
     public boolean pull(String consumer, String reply, PullSpec spec, long nowNanos) {
         ConsumerService service = consumers.named(consumer);

@@ -20,6 +20,7 @@ import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,30 @@ final class RecordedThenDeliveredTest {
         assertThat(stream.taken()).containsExactly("inbox: 409 Leadership Change");
         assertThat(stream.status("c").deliveredConsumerSequence()).isEqualTo(1);
         assertThat(stream.status("c").numRedelivered()).isZero();
+    }
+
+    @Test
+    void whoBringsAnAwaitedAckHearsOfItsCommitOrOfTheLeadersEnd() {
+        stream.consumer(pull("c").build());
+        stream.publish("s.a", "s.a");
+        stream.pull("c", "inbox", 2);
+        stream.settle();
+        StreamLeader leader = stream.leader();
+        List<String> heard = new ArrayList<>();
+        Runnable hear = () -> heard.add(leader.isStopped() ? "stopped" : "confirmed");
+
+        stream.ack("c", AckKind.ACK, 1, -1, "first");
+        leader.whenConfirmed("c", hear);
+        stream.ack("c", AckKind.ACK, 2, -1, "second");
+        leader.whenConfirmed("c", hear);
+        assertThat(heard).isEmpty();
+
+        stream.group.applyNext(1);
+        stream.run();
+        assertThat(heard).containsExactly("confirmed");
+
+        stream.changeLeader();
+        assertThat(heard).containsExactly("confirmed", "stopped");
     }
 
     @Test
