@@ -1,16 +1,15 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.Congestion;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,23 +21,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sender implements Congestion.Room {
     private static final int FRAME_BYTES = 128 << 10;
-    private static final int FIRST_CAPACITY = 1024;
+
     private static final long HOLD_BYTES = 8L << 20;
     private static final long RESUME_BYTES = 4L << 20;
     private static final long MAX_BYTES = 128L << 20;
 
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    /** How often the writer was asked to write, and hasn't yet. */
+    private final AtomicInteger asked = new AtomicInteger();
+
     private final Executor writer;
     private final BooleanSupplier ready;
     private final Consumer<Bytes> output;
     private final Runnable resume = this::resume;
 
     // Guarded by this.
-    private final Deque<Bytes> sealed = new ArrayDeque<>();
+    private final Pieces pieces = new Pieces(FRAME_BYTES);
     private final List<Runnable> held = new ArrayList<>();
     private final Wire.Encoder texts = new Wire.Encoder();
-    private @Nullable BytesWriter open;
-    private int nextCapacity = FIRST_CAPACITY;
+
     private long queuedBytes;
     private long dropped;
     private long messages;
@@ -68,8 +68,8 @@ final class Sender implements Congestion.Room {
                 dropped++;
                 return false;
             }
-            boolean isFirst = open == null;
-            BytesWriter out = open();
+            boolean isFirst = pieces.isBetween();
+            BytesWriter out = pieces.open();
             int before = out.size();
             texts.write(out, delivery);
             messages++;
@@ -91,8 +91,8 @@ final class Sender implements Congestion.Room {
             if (closed) {
                 return;
             }
-            boolean isFirst = open == null;
-            BytesWriter out = open();
+            boolean isFirst = pieces.isBetween();
+            BytesWriter out = pieces.open();
             int before = out.size();
             item.accept(out);
             news = added(isFirst, out.size() - before);
@@ -139,8 +139,8 @@ final class Sender implements Congestion.Room {
         synchronized (this) {
             closed = true;
             unsent = queuedBytes;
-            sealed.clear();
-            open = null;
+            pieces.clear();
+
             queuedBytes = 0;
         }
         releaseHeld();
@@ -148,23 +148,28 @@ final class Sender implements Congestion.Room {
     }
 
     void resume() {
-        if (hasFrames() && scheduled.compareAndSet(false, true)) {
+        if (hasFrames() && asked.getAndIncrement() == 0) {
             writer.execute(this::write);
         }
     }
 
+    /** Ends with the frame that was open: whoever begins the next one asks again, when it has more than a message. */
     private void write() {
-        while (ready.getAsBoolean()) {
-            Bytes frame = take();
-            if (frame == null) {
-                break;
+        int heard = asked.get();
+        boolean hasMore = true;
+        while (hasMore && ready.getAsBoolean()) {
+            Bytes frame;
+            synchronized (this) {
+                frame = take();
+                hasMore = hasFrames();
             }
-            output.accept(frame);
-            releaseHeld();
+            if (frame != null) {
+                output.accept(frame);
+                releaseHeld();
+            }
         }
-        scheduled.set(false);
-        if (ready.getAsBoolean()) {
-            resume();
+        if (asked.addAndGet(-heard) > 0) {
+            writer.execute(this::write);
         }
     }
 
@@ -180,43 +185,22 @@ final class Sender implements Congestion.Room {
         released.forEach(Runnable::run);
     }
 
-    private BytesWriter open() {
-        BytesWriter present = open;
-        if (present == null) {
-            present = new BytesWriter(nextCapacity);
-            open = present;
-        }
-        return present;
-    }
-
     /** Returns how many bytes the writer should hear of, 0 where it has. */
     private int added(boolean isFirst, int bytes) {
         queuedBytes += bytes;
-        if (open().size() >= FRAME_BYTES) {
-            seal();
+        if (pieces.sealIfFull(bytes)) {
             return FRAME_BYTES;
         }
         return isFirst ? bytes : 0;
     }
 
-    private void seal() {
-        BytesWriter full = open;
-        if (full != null) {
-            open = null;
-            nextCapacity = Math.max(FIRST_CAPACITY, Math.min(FRAME_BYTES, Integer.highestOneBit(full.size()) * 2));
-            sealed.addLast(full.toBytes());
-        }
-    }
-
     private synchronized boolean hasFrames() {
-        return open != null || !sealed.isEmpty();
+        return !pieces.isEmpty();
     }
 
     private synchronized @Nullable Bytes take() {
-        if (sealed.isEmpty()) {
-            seal();
-        }
-        Bytes frame = sealed.pollFirst();
+
+        Bytes frame = pieces.take();
         if (frame != null) {
             queuedBytes -= frame.size();
         }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What one client publishes: whether it may, and to whom it goes. Owned by its event loop. */
 final class Publishing implements Publisher {
-    private static final List<String> RESERVED_REPLIES = List.of("$JS.", "$GR.", "_R_.", "_GR_.");
 
     private final long id;
     private final Receiver receiver;
@@ -72,7 +71,7 @@ final class Publishing implements Publisher {
         speaker.ok();
         RouteCache cache = client.routes();
         Message message = new Message(router.mapped(cache, subject), reply, publish.headers(), publish.payload());
-        trace = MessageTrace.of(message, cache.account(), receiver.connection());
+        trace = message.headers().isEmpty() ? null : MessageTrace.of(message, cache.account(), receiver.connection());
         if (trace != null && !client.mayPublish(trace.destination())) {
             speaker.error("Permissions Violation for Publish to " + Speaker.quoted(trace.destination()));
             return;
@@ -88,7 +87,10 @@ final class Publishing implements Publisher {
 
     /** Whether an answer there would reach the server's own subjects with the answering client's permissions. */
     private static boolean isReservedReply(String reply) {
-        return RESERVED_REPLIES.stream().anyMatch(reply::startsWith);
+        return reply.startsWith("$JS.")
+                || reply.startsWith("$GR.")
+                || reply.startsWith("_R_.")
+                || reply.startsWith("_GR_.");
     }
 
     private void noResponders(String subject, String reply, RouteCache cache) {

@@ -3,6 +3,7 @@ package io.tidemark.gateway.session;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.memory.SharedArrays;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.wire.NatsEncoder;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * payloads as they are, once for all their receivers.
  */
 final class SessionOutput {
-    private static final int FIRST_CAPACITY = 1024;
+
     static final int MAX_CAPACITY = 64 << 10;
     private static final int LARGE_BYTES = 16 << 10;
     /** After so much the event loop's other connections have their turn. */
@@ -34,10 +35,9 @@ final class SessionOutput {
     private final Runnable onStuck;
 
     // Guarded by this.
-    private final Deque<Bytes> sealed = new ArrayDeque<>(0);
+    private final Pieces pieces = new Pieces(MAX_CAPACITY);
     private final WireText.Repeated subjects = new WireText.Repeated();
-    private @Nullable BytesWriter open;
-    private int nextCapacity = FIRST_CAPACITY;
+
     private boolean shut;
     /** A flush will come: from the event loop soon, or when the socket takes more. */
     private boolean announced;
@@ -47,13 +47,13 @@ final class SessionOutput {
     private final HeapBudget.Meter meter;
     private final SharedArrays payloads;
 
-    /** The arrays of the large payloads in {@link #sealed}, in order. */
+    /** The arrays of the large payloads in {@link #pieces}, in order. */
     private final Deque<byte[]> shared = new ArrayDeque<>(0);
 
     /** The pending bytes that lie in {@link #shared}, which the meter leaves out. */
     private long sharedBytes;
 
-    private volatile long pending;
+    private long pending;
 
     // Owned by the event loop.
     private long writing;
@@ -61,6 +61,8 @@ final class SessionOutput {
     private boolean watched;
     private @Nullable Runnable ending;
     private boolean flushing;
+    /** The last piece that was taken left nothing behind. */
+    private boolean isDrained;
 
     SessionOutput(Channel channel, GatewayLoop loop, SessionLimits limits, HeapBudget memory, Runnable onStuck) {
         this.channel = channel;
@@ -98,7 +100,7 @@ final class SessionOutput {
             if (shut) {
                 return Fill.FINE;
             }
-            BytesWriter out = open();
+            BytesWriter out = pieces.open();
             int before = out.size();
             operation.accept(out);
             fill = added(out.size() - before);
@@ -113,7 +115,7 @@ final class SessionOutput {
      * tell {@link GatewayLoop#flushSoon} after it.
      */
     Fill message(Message message, Bytes sid, Bytes headers) {
-        BytesWriter out = open();
+        BytesWriter out = pieces.open();
         int before = out.size();
         Bytes payload = message.payload();
         if (payload.size() < LARGE_BYTES) {
@@ -122,13 +124,12 @@ final class SessionOutput {
         }
         NatsEncoder.messageHead(out, subjects, message.subject(), sid, message.reply(), headers, payload.size());
         int head = out.size() - before;
-        seal();
-        sealed.addLast(payload);
+        pieces.add(payload);
         shared.addLast(payload.array());
         sharedBytes += payload.size();
         payloads.hold(payload.array());
-        NatsEncoder.lineEnd(open());
-        return added(head + payload.size() + open().size());
+        NatsEncoder.lineEnd(pieces.open());
+        return added(head + payload.size() + pieces.open().size());
     }
 
     /** What the event loop has to hear of the last appends, for {@link GatewayLoop#flushSoon}. Call under the lock. */
@@ -158,27 +159,14 @@ final class SessionOutput {
     }
 
     /** Bytes that wait for the client. Any thread. */
-    long pendingBytes() {
+    synchronized long pendingBytes() {
         return pending;
     }
 
-    private BytesWriter open() {
-        BytesWriter present = open;
-        if (present == null) {
-            present = new BytesWriter(nextCapacity);
-            open = present;
-        }
-        return present;
-    }
-
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock only
     private Fill added(int bytes) {
         pending += bytes;
         meter.holds(pending - sharedBytes);
-        if (open().size() >= MAX_CAPACITY) {
-            seal();
-            hasFilled = true;
-        }
+        hasFilled |= pieces.sealIfFull(Math.min(bytes, LARGE_BYTES));
         if (pending > maxPendingBytes) {
             shut = true;
             return Fill.OVERFLOWN;
@@ -186,22 +174,17 @@ final class SessionOutput {
         return pending > maxPendingBytes / 4 * 3 ? Fill.NEARLY_FULL : Fill.FINE;
     }
 
-    private void seal() {
-        BytesWriter full = open;
-        if (full != null) {
-            nextCapacity = Math.max(FIRST_CAPACITY, Math.min(MAX_CAPACITY, Integer.highestOneBit(full.size()) * 2));
-            open = null;
-            sealed.addLast(full.toBytes());
-        }
-    }
-
     // --- on the event loop
 
-    /** Writes as much as the socket takes. */
+    /**
+     * Writes as much as the socket takes. What comes once all was taken is announced anew: following a publisher would take
+     * each message alone, and fight it for the lock.
+     */
     void flush() {
         flushing = true;
+        isDrained = false;
         int turn = 0;
-        while (channel.isWritable() && turn < TURN_BYTES) {
+        while (!isDrained && channel.isWritable() && turn < TURN_BYTES) {
             Bytes next = take();
             if (next == null) {
                 break;
@@ -215,13 +198,9 @@ final class SessionOutput {
         channel.flush();
         flushing = false;
         // The socket may have taken more at the very last: nobody else says so.
-        if (channel.isWritable() && isWaiting()) {
+        if (channel.isWritable() && !isDrained) {
             loop.flushSoon(this, News.FIRST);
         }
-    }
-
-    private synchronized boolean isWaiting() {
-        return announced;
     }
 
     /** The socket takes more again. */
@@ -242,28 +221,27 @@ final class SessionOutput {
     /** Gives up what wasn't handed to the socket. */
     synchronized void drop() {
         shut = true;
-        sealed.clear();
+        pieces.clear();
         shared.forEach(payloads::release);
         shared.clear();
         sharedBytes = 0;
-        open = null;
+
         pending = 0;
         meter.holds(0);
     }
 
     /** The next bytes to write; null where none are left. */
     private synchronized @Nullable Bytes take() {
-        if (sealed.isEmpty()) {
-            seal();
-        }
-        Bytes next = sealed.pollFirst();
+
+        Bytes next = pieces.take();
+        boolean isWhole = next == null || next.size() <= MAX_CAPACITY * 2;
+        isDrained = isWhole && pieces.isEmpty();
+        announced = !isDrained;
         if (next == null) {
-            announced = false;
             return null;
         }
-        boolean isWhole = next.size() <= MAX_CAPACITY * 2;
         if (!isWhole) {
-            sealed.addFirst(next.slice(MAX_CAPACITY, next.size()));
+            pieces.giveBack(next.slice(MAX_CAPACITY, next.size()));
             next = next.slice(0, MAX_CAPACITY);
         }
         if (next.array() == shared.peekFirst()) {
@@ -297,7 +275,7 @@ final class SessionOutput {
 
     private void endIfWritten() {
         Runnable end = ending;
-        if (end != null && written == writing && pending == 0) {
+        if (end != null && written == writing && pendingBytes() == 0) {
             ending = null;
             channel.writeAndFlush(channel.alloc().buffer(0)).addListener(sent -> end.run());
         }
