@@ -8,15 +8,24 @@ import time
 
 START_SECONDS = 120
 STOP_SECONDS = 60
+RAFT_OFFSET = 1000
 
 
 def free_ports(count):
-    sockets = [socket.socket() for _ in range(count)]
-    for one in sockets:
-        one.bind(("127.0.0.1", 0))
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
+    """Ports that nobody uses, nor those that Raft would take beside them."""
+    ports = []
+    with contextlib.ExitStack() as held:
+
+        def hold(port):
+            one = held.enter_context(socket.socket())
+            one.bind(("127.0.0.1", port))
+            return one.getsockname()[1]
+
+        while len(ports) < count:
+            port = hold(0)
+            with contextlib.suppress(OSError, OverflowError):
+                hold(port + RAFT_OFFSET)
+                ports.append(port)
     return ports
 
 

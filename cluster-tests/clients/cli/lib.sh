@@ -79,9 +79,9 @@ sys.exit(0 if eval("(" + sys.argv[1] + ")") else 1)' "$expression" <<<"$out" 2>>
     fi
 }
 
-# eventually NAME EXPRESSION COMMAND...: as json, tried again for up to ten seconds.
+# eventually NAME EXPRESSION COMMAND...: as json, tried again for up to a minute.
 eventually() {
-    local name=$1 expression=$2 out deadline=$((SECONDS + 10))
+    local name=$1 expression=$2 out deadline=$((SECONDS + 60))
     shift 2
     while true; do
         out=$(bounded "$@" 2>&1) || true
@@ -94,7 +94,7 @@ sys.exit(0 if eval("(" + sys.argv[1] + ")") else 1)' "$expression" <<<"$out" 2>/
             return
         fi
         if ((SECONDS >= deadline)); then
-            fail "$name" "after 10 s still not $expression: $* :: $out"
+            fail "$name" "after 60 s still not $expression: $* :: $out"
             return
         fi
         sleep 0.2

@@ -1,8 +1,11 @@
 (ns tidemark.chaos.client
   "Carries operations out. A client is a function of a connection and an operation that returns the operation's value once
   it is done, and throws otherwise; here that becomes an outcome in a history."
-  (:require [tidemark.chaos.nats :as nats])
+  (:require [tidemark.chaos.await :as await]
+            [tidemark.chaos.nats :as nats])
   (:import (clojure.lang ExceptionInfo)))
+
+(def ^:private connect-seconds 15)
 
 (def travellers
   "Connections that belong to no node: they go to another one when they lose theirs."
@@ -11,8 +14,8 @@
 (defn connect
   "Connections to some nodes, by name, and the travellers'."
   [nodes]
-  (into {} (concat (for [{:keys [name url]} nodes] [name (nats/connect url)])
-                   (for [name travellers] [name (nats/travel (map :url nodes))]))))
+  (into {} (concat (for [{:keys [name url]} nodes] [name (await/until! url connect-seconds #(nats/connect url))])
+                   (for [name travellers] [name (await/until! name connect-seconds #(nats/travel (map :url nodes)))]))))
 
 (defn disconnect!
   [connections]

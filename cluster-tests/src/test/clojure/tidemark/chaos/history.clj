@@ -68,6 +68,12 @@
   ([calls fs] (filter (comp fs :f) calls))
   ([calls fs outcomes] (filter (comp outcomes outcome) (of calls fs))))
 
+(defn delivering
+  "The pulls at these nodes that brought messages."
+  [history nodes]
+  (filter #(and (some #{(:node %)} nodes) (seq (answer %)))
+          (of (calls history) #{:pull} #{:ok})))
+
 (defn write!
   "Writes a history to a file."
   [file history]

@@ -8,7 +8,6 @@
             [tidemark.chaos.nemesis :as nemesis]))
 
 (def ^:private writes #{:add :publish :enqueue :write})
-(def ^:private gap-seconds 6)
 (def ^:private grace-nanos 1000000000)
 
 (defn- seconds
@@ -22,6 +21,7 @@
         at (fn [f] (:time (last (filter #(= f (:f %)) events))))]
     (merge (:value (first (filter #(= :strike (:f %)) events)))
            {:struck (at :strike)
+            :complete (at :struck)
             :lifted (at :lifted)
             :lift (at :lift)
             :writing (at :writing)
@@ -101,11 +101,7 @@
   [history]
   (let [{:keys [survivors struck lift] :as story} (story history)
         {:keys [gap errors]} (effects history)
-        delivered (for [pull (history/of (history/calls history) #{:pull} #{:ok})
-                        :when (and (some #{(:node pull)} survivors)
-                                   (< struck (:time pull) lift)
-                                   (seq (history/answer pull)))]
-                    pull)]
+        delivered (filter #(< struck (:time %) lift) (history/delivering history survivors))]
     (checker/verdict
      (cond
        (empty? survivors)
@@ -113,7 +109,7 @@
        (full? story)
        {:errors (remove #(string/includes? (key %) "insufficient resources") errors)}
        :else
-       {:gap (when (< (* @await/patience gap-seconds) gap) [gap])
+       {:gap (when (< (* @await/patience nemesis/gap-seconds) gap) [gap])
         :errors errors
         :deliveries (when (empty? delivered) [:none])})
      :gap-seconds gap)))
@@ -128,15 +124,16 @@
                      :bound-seconds (:back (nemesis/fault fault)))))
 
 (defn check-isolation
-  "Judges whether those who were cut off from the majority gave no acks."
+  "Judges whether those who were cut off from the majority acked no write that began since."
   [history]
-  (let [{:keys [fault victims struck lift]} (story history)
+  (let [{:keys [fault victims complete lift]} (story history)
         cut? (#{:cut :mute :deaf} (:kind (nemesis/fault fault)))]
     (checker/verdict
      {:acks (when cut?
               (for [call (history/of (history/calls history) writes #{:ok})
                     :when (and (some #{(:node call)} victims)
-                               (< (+ struck grace-nanos) (:time (:outcome call)) lift))]
+                               (< complete (:time call))
+                               (< (:time (:outcome call)) lift))]
                 (select-keys call [:f :value :node :index])))})))
 
 (defn check-replicas

@@ -9,11 +9,16 @@
   (:require [tidemark.chaos.await :as await]
             [tidemark.chaos.cluster :as cluster]
             [tidemark.chaos.generator :as generator]
+            [tidemark.chaos.history :as history]
             [tidemark.chaos.mishaps :as mishaps]
             [tidemark.chaos.nats :as nats]))
 
+(def gap-seconds
+  "For how long the nodes that a fault leaves alone may stand still."
+  6)
+
 (def faults
-  "In the order in which `quick` has them. :whom is struck, :kind says how; :seconds is how long it lasts; :back is within how
+  "In the order in which `quick` has them. :whom is struck, :kind says how; :seconds is its least length; :back is within how
   many seconds after its end all nodes have to take writes again (three times what is expected)."
   [{:name "kill-follower" :title "kill -9 of a follower" :kind :kill :whom :follower :seconds 4 :back 30}
    {:name "kill-leader" :title "kill -9 of the leader" :kind :kill :whom :leader :seconds 4 :back 30}
@@ -101,9 +106,16 @@
         before (counts)]
     (fn [] (every? (fn [[name n]] (< (+ n 10) (acked name))) before))))
 
+(defn- await-delivery
+  "Waits until a pull since the strike has brought messages at a node that was left alone, for as long as those may stand
+  still. A worker pulls only when it has acked what it holds, which a short fault needn't see."
+  [{:keys [events]} {:keys [kind]} {:keys [index] {:keys [survivors]} :value}]
+  (when (and (seq survivors) (not= :full kind))
+    (await/until gap-seconds #(seq (history/delivering (subvec (events) index) survivors)))))
+
 (defn strike-and-lift
-  "A nemesis for one fault: a function of the run's :cluster, :stream, :replicas, :connections, :random, (note f value) and
-  (acked node). Returns once everything is as before, or the bounds for that are past."
+  "A nemesis for one fault: a function of the run's :cluster, :stream, :replicas, :connections, :random, (note f value),
+  (events) and (acked node). Returns once everything is as before, or the bounds for that are past."
   [{:keys [seconds back] :as fault}]
   (fn [{:keys [cluster stream random note] :as run}]
     (let [names (keys (:nodes cluster))
@@ -123,10 +135,12 @@
         (run! #(cluster/break-syncs! % "") (cluster/nodes cluster))
         (deref done unsynced-millis nil))
       (try
-        (note :strike {:fault (:name fault) :victims struck :survivors (vec (remove (set struck) names)) :leader leader})
-        (mishaps/strike! fault context struck)
-        (note :struck nil)
-        (deref done (long (* 1000 seconds)) nil)
+        (let [survivors (vec (remove (set struck) names))
+              strike (note :strike {:fault (:name fault) :victims struck :survivors survivors :leader leader})]
+          (mishaps/strike! fault context struck)
+          (note :struck nil)
+          (deref done (long (* 1000 seconds)) nil)
+          (await-delivery run fault strike))
         (note :lift nil)
         (let [lifted (await/now)
               left #(max 0 (- back (/ (- (await/now) lifted) @await/patience)))]

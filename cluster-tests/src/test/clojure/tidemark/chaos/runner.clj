@@ -96,7 +96,7 @@
         note (fn [f value] (history/record! recorder {:process :nemesis :type :info :f f :value value}))]
     (try
       (create-stream! (any-connection connections) stream replicas)
-      (set-up (any-connection connections))
+      (await/until! "the consumers" create-seconds #(do (set-up (any-connection connections)) true))
       (let [threads (doall (map-indexed
                             (fn [number {:keys [phase] :or {phase :load} :as thread}]
                               {:phase phase :end (future (work context number thread (over phase)))})
@@ -108,7 +108,7 @@
                         (fn [] @acked))
           (nemesis {:cluster cluster :stream stream :replicas replicas :connections connections
                     :random (generator/random seed -1)
-                    :note note :acked #(get @acked % 0)})
+                    :note note :events #(history/events recorder) :acked #(get @acked % 0)})
           (note :stop nil)
           (.countDown ^CountDownLatch (:load over))
           (await-end! (ends :load))
