@@ -62,9 +62,15 @@ final class Comparison {
                 if (scenario.warmsUp() && options.warmUp() > 0) {
                     run(scenario, cluster, options.warmUp(), "WARM");
                 }
-                Figures figures = run(scenario, cluster, options.load().operations(), "M");
-                table.add(scenario.name(), server.name(), pair, figures.values());
-                out.println(json(scenario, server, pair, figures.values()));
+                int rounds = scenario.warmsUp() ? options.rounds() : 1;
+                for (int round = 1; round <= rounds; round++) {
+                    Figures figures = run(scenario, cluster, options.load().operations(), "M" + round);
+                    out.println(json(scenario, server, pair, figures.values()));
+                    if (round == 1 || round == rounds) {
+                        String state = rounds == 1 ? "" : round == 1 ? ", cold" : ", warm";
+                        table.add(scenario.name() + state, server.name(), pair, figures.values());
+                    }
+                }
                 passed++;
             } catch (CheckFailed | IOException wrong) {
                 failed++;

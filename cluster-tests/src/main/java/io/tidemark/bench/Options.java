@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param servers the first is compared with each of the others
  * @param load of the measured run; its operations are messages, to be divided by the scenario's share
  * @param warmUp messages of the run before, which isn't measured
+ * @param rounds how often the measured run is made on the same servers
  */
-record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, Load load, int warmUp) {
+record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, Load load, int warmUp, int rounds) {
     static final String USAGE = """
             usage: cluster-tests/bench NAME=PROGRAM[,always][,java=HOME]... [OPTION]...
                    cluster-tests/bench list
@@ -28,6 +29,7 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
               --pairs N              runs of each server, alternating (3)
               --messages N           messages of a run; slower operations are fewer (200000)
               --warm-up N            messages of an unmeasured run before, on the same servers (100000)
+              --rounds N             runs on the same servers; the first is shown as cold, the last as warm (1)
               --size N               bytes of a payload (128)
               --window N             messages of a connection that wait for their ack (1024)
               --connections N        publishing connections (1)
@@ -42,6 +44,7 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
         int pairs = 3;
         int warmUp = 100_000;
         int messages = 200_000;
+        int rounds = 1;
         int size = 128;
         int window = 1024;
         int connections = 1;
@@ -69,6 +72,7 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
                 case "--pairs" -> pairs = positive(word, value);
                 case "--messages" -> messages = positive(word, value);
                 case "--warm-up" -> warmUp = Integer.parseInt(value);
+                case "--rounds" -> rounds = positive(word, value);
                 case "--size" -> size = positive(word, value);
                 case "--window" -> window = positive(word, value);
                 case "--connections" -> connections = positive(word, value);
@@ -89,7 +93,8 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
                 chosen(only),
                 pairs,
                 new Load(messages, size, window, connections, idleSeconds),
-                warmUp);
+                warmUp,
+                rounds);
     }
 
     private static int positive(String option, String value) {
