@@ -164,6 +164,10 @@ final class ConsumerState {
         return extension.deadLetters();
     }
 
+    boolean mayHaveGivenUp() {
+        return !isUnacked() && config.maxDeliver() > 0 && deliveredConsumer >= config.maxDeliver();
+    }
+
     boolean hasPending() {
         return !pending.isEmpty();
     }

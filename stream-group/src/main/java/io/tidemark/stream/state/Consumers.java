@@ -239,13 +239,21 @@ final class Consumers {
 
     /** No consumer needs a message before. */
     long neededFrom() {
-        return byId.keySet().stream().mapToLong(this::neededFrom).min().orElse(Long.MAX_VALUE);
+        return byId.values().stream().mapToLong(this::firstNeeded).min().orElse(Long.MAX_VALUE);
     }
 
-    /** The consumer needs no message before; {@link Long#MAX_VALUE} where there is no such consumer. */
+    /** No earlier message is kept for this consumer; {@link Long#MAX_VALUE} where there is no such consumer. */
     long neededFrom(String id) {
         ConsumerState state = byId.get(id);
-        return state == null ? Long.MAX_VALUE : Math.min(state.neededFrom(), givenUp.first(id));
+        if (state == null) {
+            return Long.MAX_VALUE;
+        }
+        // What a consumer gave up in older logs has no row, and may lie anywhere.
+        return rules.get().isAtLeast(Rules.FORMAT_6) && state.mayHaveGivenUp() ? 1 : firstNeeded(state);
+    }
+
+    private long firstNeeded(ConsumerState state) {
+        return Math.min(state.neededFrom(), givenUp.first(state.id()));
     }
 
     /** True where some consumer whose filter takes the subject hasn't settled the sequence. */

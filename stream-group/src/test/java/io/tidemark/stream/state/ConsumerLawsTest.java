@@ -35,8 +35,11 @@ final class ConsumerLawsTest {
     private static final int STEPS = 150;
     private static final int CONSUMERS = 3;
 
+    /** Deliveries skip a message at the seeds 46 and 111; at 101 one is given up as older logs did it. */
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Integer.getInteger("seeds", 30));
+        return LongStream.concat(
+                        LongStream.rangeClosed(1, Integer.getInteger("seeds", 30)), LongStream.of(46, 101, 111))
+                .distinct();
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -120,6 +123,9 @@ final class ConsumerLawsTest {
         /** By consumer: what was acked since it was made. */
         private final Map<String, Set<Long>> acked = new TreeMap<>();
 
+        /** Messages that a generated delivery has jumped over. No leader does that, so no command looks at them again. */
+        private final Set<Long> skipped = new TreeSet<>();
+
         private long index;
         private long revision = 1;
         private long term = 1;
@@ -138,8 +144,12 @@ final class ConsumerLawsTest {
             Position position = new Position(++index, term, proposedIn, stream.timeNanos);
             StreamCommand command = isConfigured ? command() : configure();
             isConfigured = true;
+            List<ConsumerSnapshot> before = consumers().all();
             StreamReply reply = stream.apply(position, new StreamEntry(StreamHarness.STREAM, command));
             note(command, reply);
+            if (command instanceof StreamCommand.RecordProgress progress) {
+                before.forEach(consumer -> noteSkipped(consumer, recorded(consumer.id(), progress, reply)));
+            }
             return new Logged(position, command, reply);
         }
 
@@ -295,6 +305,34 @@ final class ConsumerLawsTest {
             }
         }
 
+        private static TreeSet<Long> recorded(String id, StreamCommand.RecordProgress command, StreamReply reply) {
+            TreeSet<Long> sequences = new TreeSet<>();
+            for (int i = 0; i < command.consumers().size(); i++) {
+                ConsumerProgress asked = command.consumers().get(i);
+                List<Boolean> recorded =
+                        ((StreamReply.Progressed) reply).consumers().get(i).recorded();
+                for (int j = 0; j < recorded.size(); j++) {
+                    if (asked.consumerId().equals(id) && recorded.get(j)) {
+                        sequences.add(asked.deliveries().get(j).streamSequence());
+                    }
+                }
+            }
+            return sequences;
+        }
+
+        private void noteSkipped(ConsumerSnapshot before, TreeSet<Long> recorded) {
+            SubjectFilter filter = SubjectFilter.of(before.config().filterSubjects());
+            try (MessageCursor messages =
+                    stream.reader().scan(filter, before.position().deliveredStream() + 1)) {
+                while (messages.next()) {
+                    long sequence = messages.message().sequence();
+                    if (!recorded.contains(sequence) && recorded.higher(sequence) != null) {
+                        skipped.add(sequence);
+                    }
+                }
+            }
+        }
+
         private ConsumerReader consumers() {
             return new ConsumerReader(stream.store, StreamHarness.STREAM);
         }
@@ -325,7 +363,7 @@ final class ConsumerLawsTest {
                     count++;
                     long sequence = messages.message().sequence();
                     String subject = messages.message().subject();
-                    if (retention == Retention.INTEREST) {
+                    if (retention == Retention.INTEREST && !skipped.contains(sequence)) {
                         assertThat(all)
                                 .as("%s: somebody needs %s", when, sequence)
                                 .anyMatch(consumer -> needs(consumer, sequence, subject));
