@@ -3,30 +3,24 @@ package io.tidemark.bench.sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
-/** Work that is done at two sizes. */
-interface Case {
-    String name();
-
-    String about();
-
-    /** Further fields of the stream's configuration. */
-    String config();
-
-    /** Does the work on an empty stream; {@code size} is how many messages come first. */
-    void run(Session session, int size) throws IOException;
-
-    default String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+/**
+ * Work that is done at two sizes.
+ *
+ * @param config further fields of the stream's configuration
+ */
+record Case(String label, String about, String config, Steps steps) {
+    interface Steps {
+        /** Does the work on an empty stream; {@code size} is how many messages come first. */
+        void run(Session session, int size) throws IOException;
     }
 
     /** @param ownsServer whether the server can be restarted, and its disk be seen */
     static List<Case> all(boolean ownsServer) {
-        List<Case> all = new ArrayList<>(List.of(Cases.values()));
-        all.addAll(List.of(FeatureCases.values()));
+        List<Case> all = new ArrayList<>(Cases.ALL);
+        all.addAll(FeatureCases.ALL);
         if (ownsServer) {
-            all.addAll(List.of(NodeCases.values()));
+            all.addAll(NodeCases.ALL);
         }
         return all;
     }

@@ -5,74 +5,68 @@ import static io.tidemark.bench.sizes.Cases.WINDOW;
 
 import io.tidemark.bench.check.CheckFailed;
 import java.io.IOException;
+import java.util.List;
 
 /** What a node as a whole holds and gives back. These need a server that this program has started. */
-enum NodeCases implements Case {
-    REOPEN("start again until a consumer is described: a tenth is deleted, a hundredth unacked", "") {
-        @Override
-        public void run(Session session, int size) throws IOException {
-            session.publish(size, WINDOW, false, i -> i % 10 == 5 ? "gone" : "s" + i % 10);
-            session.request("STREAM.PURGE.SIZES", "{\"filter\":\"SIZES.gone\"}");
-            Cases.consumer(session, "C", "\"max_ack_pending\":-1,\"ack_wait\":3600000000000");
-            session.fetch("C", size / 100);
-            session.stopServer();
-            session.timed(() -> {
-                session.startServer();
-                long unacked = session.request("CONSUMER.INFO.SIZES.C", "").numberOf("num_ack_pending");
-                if (unacked != size / 100) {
-                    throw new CheckFailed(unacked + " are unacked, expected " + size / 100);
-                }
-            });
-            session.expectMessages(size - size / 10);
-        }
-    },
+final class NodeCases {
 
-    DELETED("delete a stream of 1 KB messages, until less than 64 MB is left on the disk", "") {
-        @Override
-        public void run(Session session, int size) throws IOException {
-            session.payloadBytes(1000);
-            session.publish(size, WINDOW, false, i -> "s");
-            session.timed(() -> {
-                session.request("STREAM.DELETE.SIZES", "");
-                session.awaitDiskBelow(64 << 20);
-            });
-        }
-    },
+    static final List<Case> ALL = List.of(
+            new Case(
+                    "reopen",
+                    "start again until a consumer is described: a tenth is deleted, a hundredth unacked",
+                    "",
+                    NodeCases::reopen),
+            new Case(
+                    "deleted",
+                    "delete a stream of 1 KB messages, until less than 64 MB is left on the disk",
+                    "",
+                    NodeCases::deleted),
+            new Case(
+                    "streams",
+                    "a stream with a consumer for each thousand messages of 10 KB: look at the memory",
+                    "",
+                    NodeCases::streams));
 
-    STREAMS("a stream with a consumer for each thousand messages of 10 KB: look at the memory", "") {
-        @Override
-        public void run(Session session, int size) throws IOException {
-            session.payloadBytes(10_000);
+    private NodeCases() {}
+
+    private static void reopen(Session session, int size) throws IOException {
+        session.publish(size, WINDOW, false, i -> i % 10 == 5 ? "gone" : "s" + i % 10);
+        session.request("STREAM.PURGE.SIZES", "{\"filter\":\"SIZES.gone\"}");
+        Cases.consumer(session, "C", "\"max_ack_pending\":-1,\"ack_wait\":3600000000000");
+        session.fetch("C", size / 100);
+        session.stopServer();
+        session.timed(() -> {
+            session.startServer();
+            long unacked = session.request("CONSUMER.INFO.SIZES.C", "").numberOf("num_ack_pending");
+            if (unacked != size / 100) {
+                throw new CheckFailed(unacked + " are unacked, expected " + size / 100);
+            }
+        });
+        session.expectMessages(size - size / 10);
+    }
+
+    private static void deleted(Session session, int size) throws IOException {
+        session.payloadBytes(1000);
+        session.publish(size, WINDOW, false, i -> "s");
+        session.timed(() -> {
             session.request("STREAM.DELETE.SIZES", "");
-            session.timed(() -> {
-                for (int number = 0; number < size / SAMPLE; number++) {
-                    String subject = "s" + number;
-                    String name = session.anotherStream("\"subjects\":[\"SIZES." + subject + "\"]");
-                    session.request(
-                            "CONSUMER.CREATE." + name + ".C",
-                            "{\"stream_name\":\"" + name
-                                    + "\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
-                    session.publish(SAMPLE, 100, false, i -> subject);
-                }
-            });
-        }
-    };
-
-    private final String about;
-    private final String config;
-
-    NodeCases(String about, String config) {
-        this.about = about;
-        this.config = config;
+            session.awaitDiskBelow(64 << 20);
+        });
     }
 
-    @Override
-    public String about() {
-        return about;
-    }
-
-    @Override
-    public String config() {
-        return config;
+    private static void streams(Session session, int size) throws IOException {
+        session.payloadBytes(10_000);
+        session.request("STREAM.DELETE.SIZES", "");
+        session.timed(() -> {
+            for (int number = 0; number < size / SAMPLE; number++) {
+                String subject = "s" + number;
+                String name = session.anotherStream("\"subjects\":[\"SIZES." + subject + "\"]");
+                session.request(
+                        "CONSUMER.CREATE." + name + ".C",
+                        "{\"stream_name\":\"" + name
+                                + "\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
+                session.publish(SAMPLE, 100, false, i -> subject);
+            }
+        });
     }
 }

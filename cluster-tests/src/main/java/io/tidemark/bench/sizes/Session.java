@@ -64,7 +64,7 @@ final class Session {
             Session session = new Session(loop, address, server);
             session.api.ask("STREAM.DELETE." + STREAM, "", LIMIT);
             session.api.createStream(STREAM, 1, work.config());
-            work.run(session, size);
+            work.steps().run(session, size);
             Figures figures = session.figures(size);
             session.api.ask("STREAM.DELETE." + STREAM, "", LIMIT);
             for (String other : session.others) {
