@@ -20,6 +20,9 @@ final class MessageSource {
     /** A count costs more the more is left, so it does for this part of them. */
     private static final int ROUGH_SHARE = 16;
 
+    /** So far behind, asking where the subjects begin costs less than looking through the next messages. */
+    private static final int FAR = 4096;
+
     private final HeldBlocks blocks;
     private final long snapshotLast;
     private final SequenceRuns ahead = new SequenceRuns();
@@ -96,7 +99,8 @@ final class MessageSource {
     private boolean readAhead(RunView view) {
         while (ahead.isEmpty() && !isAtEnd) {
             if (snapshot.isEmpty()) {
-                readTo = view.reader().positions(filter, readTo + 1, blocks.last(), MAX_AHEAD, ahead::add);
+                long from = blocks.last() - readTo > FAR ? view.reader().firstPossible(filter, readTo + 1) : readTo + 1;
+                readTo = view.reader().positions(filter, from, blocks.last(), MAX_AHEAD, ahead::add);
                 isAtEnd = readTo >= blocks.last();
             } else {
                 snapshot.moveTo(ahead, MAX_AHEAD);

@@ -269,7 +269,8 @@ public final class StreamLeader {
 
     private void consumerPut(String id, long nowNanos) {
         try (RunView view = new RunView(log, stream)) {
-            ConsumerSnapshot snapshot = new ConsumerReader(view.view(), stream).find(id);
+            ConsumerReader reader = new ConsumerReader(view.view(), stream);
+            ConsumerSnapshot snapshot = consumers.find(id) == null ? reader.find(id) : reader.outline(id);
             if (snapshot != null) {
                 openConsumer(snapshot, view, nowNanos);
             }

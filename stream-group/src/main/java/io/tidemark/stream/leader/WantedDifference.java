@@ -38,13 +38,15 @@ final class WantedDifference {
         Set<String> names =
                 known == null ? target.consumers().keySet() : target.consumers().since(known);
         for (String id : known == null ? consumers.ids() : ids(known, names, proposed)) {
-            if (target.consumers().withId(id) == null && consumers.find(id) != null) {
+            if (target.consumers().withId(id) == null && consumers.outline(id) != null) {
                 commands.add(new StreamCommand.RemoveConsumer(id, revision));
             }
         }
         for (String name : names) {
             WantedConsumer consumer = target.consumers().get(name);
-            if (consumer != null && !isKnown(known, consumer) && isMissing(consumers.find(consumer.id()), consumer)) {
+            if (consumer != null
+                    && !isKnown(known, consumer)
+                    && isMissing(consumers.outline(consumer.id()), consumer)) {
                 commands.add(new StreamCommand.PutConsumer(
                         consumer.id(), consumer.config(), consumer.createdAtNanos(), revision));
             }

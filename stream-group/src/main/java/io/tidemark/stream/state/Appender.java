@@ -334,7 +334,7 @@ final class Appender {
             firstAccepted = sequence;
         }
         if (headers.messageId != null && isInDuplicateWindow(walk)) {
-            overlay.remember(Bytes.utf8(headers.messageId), sequence);
+            overlay.remember(Bytes.utf8(headers.messageId), sequence, position.timeNanos());
         }
         if (!subject.wanted) {
             // Nobody is interested: the sequence is used up, nothing is stored.
@@ -350,7 +350,7 @@ final class Appender {
             eviction.rollUp(rollup, subject.subject, sequence);
             evict();
         } else if (replaces) {
-            closeRun();
+            closeRunAndReplace();
             evict();
         }
     }
@@ -442,8 +442,16 @@ final class Appender {
         near = null;
     }
 
-    private void finish() {
+    /** As {@link #closeRun}. What a bucket's puts replace goes at once, without a look at the index or at blocks. */
+    private void closeRunAndReplace() {
+        boolean isPlain = runCount > 0 && overlay.knowsReplaced() && overLimit.isEmpty() && ended.isEmpty();
+        List<Place> replaced = isPlain ? overlay.indexLastOnly() : List.of();
         closeRun();
+        eviction.removeReplaced(replaced);
+    }
+
+    private void finish() {
+        closeRunAndReplace();
         overlay.write(0, position.timeNanos());
         if (!ended.isEmpty()) {
             Removal removal = new Removal(content, position, batch, effects);

@@ -40,7 +40,7 @@ final class BatchTrial {
             }
             long sequence = trial.lastSequence() + 1;
             if (headers.messageId != null && config.duplicateWindowNanos() > 0) {
-                trial.remember(Bytes.utf8(headers.messageId), sequence);
+                trial.remember(Bytes.utf8(headers.messageId), sequence, position.timeNanos());
             }
             trial.use(sequence, position.timeNanos());
             if (subject.wanted) {

@@ -68,18 +68,32 @@ public final class ConsumerReader {
                 : snapshot(id, ConsumerTables.definition(definition), ConsumerTables.position(position), List.of());
     }
 
-    /** What is pending between a position's floor and its last delivery. */
+    /** What is pending up to a position's last delivery, which may lie a little before the recorded one. */
     public Unsettled unsettled(String id, ConsumerPosition position) {
-        Unsettled sum = new Unsettled(0, 0);
         long last = position.deliveredStream();
-        if (position.floorStream() >= last) {
+        Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
+        Bytes row = position.floorStream() >= last
+                ? null
+                : reads.get(ConsumerTables.CONSUMERS, ConsumerTables.positionKey(prefix));
+        if (row == null) {
+            return Unsettled.NONE;
+        }
+        Unsettled all = ConsumerTables.unsettled(row);
+        return all == null
+                ? count(prefix, position.floorStream() + 1, last)
+                : all.minus(count(prefix, last + 1, ConsumerTables.position(row).deliveredStream()));
+    }
+
+    private Unsettled count(Bytes prefix, long first, long last) {
+        Unsettled sum = Unsettled.NONE;
+        if (first > last) {
             return sum;
         }
-        Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
-        Bytes from = ConsumerTables.pendingKey(prefix, SequenceMap.firstOf(position.floorStream()));
+        Bytes from = ConsumerTables.pendingKey(prefix, SequenceMap.firstOf(first));
         try (Cursor rows = reads.scan(ConsumerTables.CONSUMERS, from, ConsumerTables.pendingKey(prefix, last + 1))) {
             while (rows.next()) {
-                sum = sum.plus(PendingPages.count(ConsumerTables.firstSequenceOf(rows.key()), rows.value(), last));
+                sum = sum.plus(
+                        PendingPages.count(ConsumerTables.firstSequenceOf(rows.key()), rows.value(), first, last));
             }
         }
         return sum;

@@ -27,7 +27,7 @@ public record ConsumerSnapshot(
         return new ConsumerSnapshot(id, config, createdAtNanos, revision, snapshotLast, other, pending);
     }
 
-    /** Without the deliveries above a position. */
+    /** With its position lowered to a delivery. */
     public ConsumerSnapshot upTo(long streamSequence, long consumerSequence) {
         long stream = Math.min(streamSequence, position.deliveredStream());
         long consumer = Math.min(consumerSequence, position.deliveredConsumer());
@@ -41,9 +41,6 @@ public record ConsumerSnapshot(
                 position.inactive(),
                 position.changedAtIndex(),
                 position.resets());
-        List<PendingDelivery> left = pending.stream()
-                .filter(delivery -> delivery.streamSequence() <= stream)
-                .toList();
-        return new ConsumerSnapshot(id, config, createdAtNanos, revision, snapshotLast, lowered, left);
+        return at(lowered);
     }
 }

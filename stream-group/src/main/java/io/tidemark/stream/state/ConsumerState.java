@@ -5,6 +5,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect.RemovedDelivery;
 import io.tidemark.stream.model.ConfigCodec;
 import io.tidemark.stream.model.ConsumerConfig;
@@ -13,6 +14,7 @@ import io.tidemark.stream.model.ConsumerExtension;
 import io.tidemark.stream.model.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerState {
     private final String id;
     private final Bytes prefix;
+    /** Of the entry that is being applied. */
+    private final Supplier<Rules> rules;
+
     private final PendingDeliveries pending = new PendingDeliveries();
     private ConsumerDefinition definition;
     private ConsumerConfig config;
@@ -41,8 +46,10 @@ final class ConsumerState {
     private long resets;
     private boolean changed;
 
-    private ConsumerState(int stream, String id, ConsumerDefinition definition, ConsumerConfig config) {
+    private ConsumerState(
+            int stream, Supplier<Rules> rules, String id, ConsumerDefinition definition, ConsumerConfig config) {
         this.id = id;
+        this.rules = rules;
         this.prefix = ConsumerTables.consumerPrefix(stream, id);
         this.definition = definition;
         this.config = config;
@@ -52,21 +59,26 @@ final class ConsumerState {
 
     /** A consumer that begins at {@code firstStream}. */
     static ConsumerState create(
-            int stream, String id, ConsumerDefinition definition, ConsumerConfig config, long firstStream) {
-        ConsumerState state = new ConsumerState(stream, id, definition, config);
+            int stream,
+            Supplier<Rules> rules,
+            String id,
+            ConsumerDefinition definition,
+            ConsumerConfig config,
+            long firstStream) {
+        ConsumerState state = new ConsumerState(stream, rules, id, definition, config);
         state.deliveredStream = firstStream - 1;
         state.floorStream = firstStream - 1;
         state.changed = true;
         return state;
     }
 
-    static ConsumerState of(int stream, ConsumerSnapshot snapshot) {
+    static ConsumerState of(int stream, Supplier<Rules> rules, ConsumerSnapshot snapshot) {
         ConsumerDefinition definition = new ConsumerDefinition(
                 snapshot.revision(),
                 snapshot.createdAtNanos(),
                 snapshot.snapshotLast(),
                 ConfigCodec.encode(snapshot.config()));
-        ConsumerState state = new ConsumerState(stream, snapshot.id(), definition, snapshot.config());
+        ConsumerState state = new ConsumerState(stream, rules, snapshot.id(), definition, snapshot.config());
         ConsumerPosition position = snapshot.position();
         state.deliveredConsumer = position.deliveredConsumer();
         state.deliveredStream = position.deliveredStream();
@@ -430,19 +442,22 @@ final class ConsumerState {
         changed = false;
         changedAtIndex = index;
         pending.save(prefix, batch);
+        boolean isCounted = hasPending() && rules.get().isAtLeast(Rules.FORMAT_6);
         batch.put(
                 ConsumerTables.CONSUMERS,
                 ConsumerTables.positionKey(prefix),
-                ConsumerTables.encode(new ConsumerPosition(
-                        deliveredConsumer,
-                        deliveredStream,
-                        deliveredAtNanos,
-                        floorConsumer,
-                        floorStream,
-                        ackedAtNanos,
-                        inactive,
-                        index,
-                        resets)));
+                ConsumerTables.encode(
+                        new ConsumerPosition(
+                                deliveredConsumer,
+                                deliveredStream,
+                                deliveredAtNanos,
+                                floorConsumer,
+                                floorStream,
+                                ackedAtNanos,
+                                inactive,
+                                index,
+                                resets),
+                        isCounted ? pending.unsettled() : null));
     }
 
     void saveDefinition(WriteBatch batch) {

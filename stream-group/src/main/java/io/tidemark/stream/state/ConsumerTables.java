@@ -4,6 +4,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Table;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where consumers' facts live. Every key starts with the stream's number (4).
@@ -12,7 +13,7 @@ import io.tidemark.storage.Table;
  *   key                                                       value
  *   0                                                         highest meta revision (8)
  *   1, id size (1), id, 0                                     definition: revision, created, last in snapshot, config
- *   1, id size (1), id, 1                                     position: delivered, floor, inactive, changed at
+ *   1, id size (1), id, 1                                     position: delivered, floor, inactive, changed at, resets, unsettled
  *   1, id size (1), id, 2, first stream sequence (8)          a page of pending messages: {@link PendingPages}
  *   2, id size (1), id, stream sequence (8)                   -: see {@link GivenUpMessages}
  * </pre>
@@ -109,7 +110,8 @@ public final class ConsumerTables {
         return new ConsumerDefinition(reader.varint(), reader.varint(), reader.varint(), reader.rest());
     }
 
-    static Bytes encode(ConsumerPosition position) {
+    /** The counts are left out where they are null. */
+    static Bytes encode(ConsumerPosition position, @Nullable Unsettled unsettled) {
         BytesWriter writer = new BytesWriter(64)
                 .u8(VERSION)
                 .varint(position.deliveredConsumer())
@@ -120,14 +122,27 @@ public final class ConsumerTables {
                 .varint(position.ackedAtNanos())
                 .u8(position.inactive() ? 1 : 0)
                 .varint(position.changedAtIndex());
-        if (position.resets() > 0) {
+        if (position.resets() > 0 || unsettled != null) {
             writer.varint(position.resets());
+        }
+        if (unsettled != null) {
+            writer.varint(unsettled.delivered()).varint(unsettled.redelivered());
         }
         return writer.toBytes();
     }
 
-    static ConsumerPosition position(Bytes value) {
+    /** The counts in a position's row; null where it has none. */
+    static @Nullable Unsettled unsettled(Bytes value) {
         BytesReader reader = versioned(value);
+        position(reader);
+        return reader.remaining() == 0 ? null : new Unsettled(reader.varint(), reader.varint());
+    }
+
+    static ConsumerPosition position(Bytes value) {
+        return position(versioned(value));
+    }
+
+    private static ConsumerPosition position(BytesReader reader) {
         return new ConsumerPosition(
                 reader.varint(),
                 reader.varint(),

@@ -71,7 +71,7 @@ final class Consumers {
         ConsumerReader reader = new ConsumerReader(reads, stream);
         revision = reader.revision();
         for (ConsumerSnapshot snapshot : reader.all()) {
-            ConsumerState state = ConsumerState.of(stream, snapshot);
+            ConsumerState state = ConsumerState.of(stream, rules, snapshot);
             byId.put(snapshot.id(), state);
             sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
             interest.add(state.filter(), state);
@@ -119,7 +119,7 @@ final class Consumers {
                 command.createdAtNanos(),
                 fromSnapshot ? held.lastSequence() : 0,
                 ConfigCodec.encode(config));
-        return ConsumerState.create(stream, command.consumerId(), definition, config, firstStream);
+        return ConsumerState.create(stream, rules, command.consumerId(), definition, config, firstStream);
     }
 
     private long firstSequence(ConsumerConfig config, StreamReader reader, StreamState held) {

@@ -95,6 +95,7 @@ final class Cut {
         SequenceRange range = new SequenceRange(totals.firstSequence, end - 1);
         content.blocks.clearBelow(batch, end);
         totals.cutAt = end;
+        totals.hasStaleSummaries = true;
         totals.messages -= messages;
         totals.bytes -= bytes;
         totals.deadBytes -= deadBytes;

@@ -19,6 +19,7 @@ final class DedupWindow {
     private static final int READ_AHEAD_BYTES = 4096;
 
     private static final int ROW_BYTES = 100;
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final int stream;
 
@@ -34,6 +35,9 @@ final class DedupWindow {
     private BytesWriter openIds = noIds;
     private long openSequence;
 
+    /** No id that was stored after this time was taken again since, so it is forgotten unread. */
+    private long retakenAtNanos = UNKNOWN;
+
     DedupWindow(int stream) {
         this.stream = stream;
         oldest = orderKey(0, 0);
@@ -47,7 +51,16 @@ final class DedupWindow {
         }
         BytesReader reader = new BytesReader(value);
         long sequence = reader.i64();
-        return nowNanos - reader.i64() < windowNanos ? sequence : 0;
+        if (nowNanos - reader.i64() < windowNanos) {
+            return sequence;
+        }
+        mayRetake(nowNanos);
+        return 0;
+    }
+
+    /** An id that may still have a row is about to be remembered. */
+    void mayRetake(long nowNanos) {
+        retakenAtNanos = nowNanos;
     }
 
     /** Remembers an id; {@link #flush} must follow within the same command. */
@@ -72,6 +85,9 @@ final class DedupWindow {
 
     /** Forgets some of what has left the window: {@code rows} commands' worth. */
     void expire(WriteBatch batch, long nowNanos, long windowNanos, int rows) {
+        if (retakenAtNanos == UNKNOWN) {
+            mayRetake(nowNanos);
+        }
         long cutoff = nowNanos - windowNanos;
         for (int i = 0; i < rows; i++) {
             if (ahead.isEmpty() && oldest != null && storedAtNanos(oldest) <= cutoff) {
@@ -108,12 +124,14 @@ final class DedupWindow {
         BytesReader reader = new BytesReader(ids);
         while (reader.remaining() > 0) {
             Bytes key = key(reader.bytes((int) reader.varint()));
-            Bytes value = batch.get(DEDUP, key);
-            // The id may have been taken again since.
-            if (value != null && new BytesReader(value.slice(8, 16)).i64() == atNanos) {
+            if (atNanos > retakenAtNanos || isOfTime(batch.get(DEDUP, key), atNanos)) {
                 batch.delete(DEDUP, key);
             }
         }
+    }
+
+    private static boolean isOfTime(@Nullable Bytes value, long atNanos) {
+        return value != null && new BytesReader(value.slice(8, 16)).i64() == atNanos;
     }
 
     private static long storedAtNanos(Bytes orderKey) {

@@ -54,6 +54,15 @@ final class Eviction {
         removal.commit(Cause.LIMITS);
     }
 
+    /** Removes messages that their subjects' summaries name no longer. */
+    void removeReplaced(List<Place> replaced) {
+        if (!replaced.isEmpty()) {
+            Removal removal = new Removal(content, position, batch, effects);
+            replaced.forEach(removal::markUnindexed);
+            removal.commit(Cause.LIMITS);
+        }
+    }
+
     private static void markOldest(Removal removal, Bytes subject, SubjectSummary summary, long count) {
         removal.fromOldest();
         Place first = summary.first;

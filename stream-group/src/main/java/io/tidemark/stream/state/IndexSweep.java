@@ -49,8 +49,7 @@ final class IndexSweep {
 
     /** How many subjects have messages; of very many, no fewer than that until their summaries are corrected. */
     static long liveSubjects(Reads reads, int stream, Totals totals) {
-        Bytes row = totals.cutAt == 0 ? null : reads.get(StreamTables.STATE, key(stream));
-        if (row == null || new BytesReader(row).u8() == ROWS || totals.subjects > MAX_COUNTED) {
+        if (!totals.hasStaleSummaries || totals.subjects > MAX_COUNTED) {
             return Math.min(totals.subjects, totals.messages);
         }
         long count = 0;
@@ -130,6 +129,7 @@ final class IndexSweep {
             next = work >= limit && rows.next() ? rows.key() : null;
         }
         stale.forEach(subject -> content.subjects.correct(batch, subject));
+        totals.hasStaleSummaries = next != null;
         totals.write(batch, content.stream);
         if (next == null) {
             goOnWith(ROWS, prefix);

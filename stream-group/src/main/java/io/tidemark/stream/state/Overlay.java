@@ -2,11 +2,14 @@ package io.tidemark.stream.state;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +29,22 @@ final class Overlay {
     private long bytes;
     private long subjects;
     private @Nullable Bytes lastMessageId;
+    /** The id that {@link #find} has just not found. */
+    private @Nullable Bytes unknownId;
+
+    /** Of a stream that keeps one message per subject: those that the added ones replace. */
+    private final List<Place> replaced = new ArrayList<>();
+    /** Whether {@link #replaced} is all that goes by the limit per subject. */
+    private boolean knowsReplaced;
 
     Overlay(StreamContent content, WriteBatch batch) {
         this.content = content;
         this.batch = batch;
+        knowsReplaced = keepsLastOnly();
+    }
+
+    private boolean keepsLastOnly() {
+        return content.config.limits().maxMessagesPerSubject() == 1 && content.follows(Rules.FORMAT_6);
     }
 
     /** A subject that messages were published to, as the stream stores it. */
@@ -116,10 +131,17 @@ final class Overlay {
     /** The sequence under which the id was taken within the stream's window; 0 where it wasn't. */
     long find(Bytes id, long nowNanos) {
         Long taken = ids.get(id);
-        return taken != null ? taken : content.dedup.find(batch, id, nowNanos, content.config.duplicateWindowNanos());
+        long sequence =
+                taken != null ? taken : content.dedup.find(batch, id, nowNanos, content.config.duplicateWindowNanos());
+        unknownId = sequence == 0 ? id : null;
+        return sequence;
     }
 
-    void remember(Bytes id, long sequence) {
+    void remember(Bytes id, long sequence, long nowNanos) {
+        if (!id.equals(unknownId)) {
+            content.dedup.mayRetake(nowNanos);
+        }
+        unknownId = null;
         ids.put(id, sequence);
     }
 
@@ -131,6 +153,9 @@ final class Overlay {
 
     /** Adds a message at a position of the next block. */
     void add(Touched subject, Place place, int offset, Bytes messageId) {
+        if (knowsReplaced) {
+            noteReplaced(subject);
+        }
         subject.offsets.set(offset);
         subject.added++;
         subject.last = place;
@@ -144,6 +169,33 @@ final class Overlay {
         messages++;
         bytes += place.size();
         lastMessageId = messageId;
+    }
+
+    private void noteReplaced(Touched subject) {
+        SubjectSummary written = subject.written;
+        if (subject.last != null) {
+            replaced.add(subject.last);
+        } else if (written != null) {
+            replaced.add(written.last);
+            knowsReplaced =
+                    written.count == 1 && !written.isListed && written.last.size() != SubjectSummary.UNKNOWN_SIZE;
+        }
+    }
+
+    /** Whether {@link #indexLastOnly} is possible. */
+    boolean knowsReplaced() {
+        return knowsReplaced;
+    }
+
+    /** Lets each subject's summary name its last message alone. The caller removes those that are returned, after {@link #write}. */
+    List<Place> indexLastOnly() {
+        for (Touched subject : touched.values()) {
+            if (subject.last != null) {
+                content.subjects.replace(batch, subject.subject, subject.written, subject.last);
+            }
+        }
+        touched.clear();
+        return List.copyOf(replaced);
     }
 
     /**
@@ -187,6 +239,8 @@ final class Overlay {
     private void clear() {
         touched.clear();
         ids.clear();
+        replaced.clear();
+        knowsReplaced = keepsLastOnly();
         lastSequence = 0;
         firstAdded = 0;
         messages = 0;

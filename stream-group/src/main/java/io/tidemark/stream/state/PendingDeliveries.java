@@ -16,6 +16,8 @@ final class PendingDeliveries {
     private final TreeSet<Long> changed = new TreeSet<>();
 
     private long lastChanged = -1;
+    private long delivered;
+    private long redelivered;
 
     SequenceMap<PendingDelivery> deliveries() {
         return deliveries;
@@ -44,13 +46,27 @@ final class PendingDeliveries {
 
     /** As {@link #put}, of what its row holds already. */
     void restore(PendingDelivery delivery) {
+        count(deliveries.get(delivery.streamSequence()), -1);
+        count(delivery, 1);
         deliveries.put(delivery.streamSequence(), delivery);
     }
 
     void remove(long sequence) {
-        if (deliveries.remove(sequence) != null) {
+        PendingDelivery removed = deliveries.remove(sequence);
+        if (removed != null) {
+            count(removed, -1);
             changed(sequence);
         }
+    }
+
+    private void count(@Nullable PendingDelivery delivery, int change) {
+        int times = delivery == null ? 0 : delivery.count();
+        delivered += times > 0 ? change : 0;
+        redelivered += times > 1 ? change : 0;
+    }
+
+    Unsettled unsettled() {
+        return new Unsettled(delivered, redelivered);
     }
 
     private void changed(long sequence) {

@@ -88,8 +88,8 @@ final class PendingPages {
         return page;
     }
 
-    /** Counts a row's messages up to a stream sequence, by its runs. */
-    static Unsettled count(long firstSequence, Bytes value, long upTo) {
+    /** Counts a row's messages between two stream sequences (inclusive), by its runs. */
+    static Unsettled count(long firstSequence, Bytes value, long from, long upTo) {
         BytesReader reader = runs(value);
         long next = firstSequence;
         long deliveries = 0;
@@ -102,7 +102,7 @@ final class PendingPages {
             reader.varint(); // time
             deliveries += unzigzag(reader.varint());
             reader.varint(); // due at
-            long messages = Math.max(0, Math.min(next - 1, upTo) - first + 1);
+            long messages = Math.max(0, Math.min(next - 1, upTo) - Math.max(first, from) + 1);
             delivered += deliveries > 0 ? messages : 0;
             redelivered += deliveries > 1 ? messages : 0;
         }

@@ -109,7 +109,7 @@ final class PositionScan {
         PriorityQueue<Long> lowest = new PriorityQueue<>((one, other) -> Long.compare(other, one));
         try (SubjectMatches matches = new SubjectMatches(reads, stream, blocks.totals(), filter, Bytes.EMPTY)) {
             while (matches.next()) {
-                SubjectSummary summary = matches.summary();
+                SubjectSummary summary = matches.bounds();
                 boolean isFull = lowest.size() >= limit;
                 if (summary.last.sequence() >= from && !(isFull && summary.firstBound > lowest.element())) {
                     collect(matches.subject(), summary, from, to, limit, lowest);

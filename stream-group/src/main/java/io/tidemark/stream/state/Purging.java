@@ -128,7 +128,7 @@ final class Purging {
                             content.stream,
                             content.totals,
                             matches.subject(),
-                            matches.summary(),
+                            matches.bounds(),
                             end - 1,
                             kept::offer);
                 }
@@ -182,7 +182,7 @@ final class Purging {
 
     /** Returns false where some are left. */
     private boolean mark(Removal removal, SubjectMatches matches, long end) {
-        SubjectSummary summary = matches.summary();
+        SubjectSummary summary = matches.bounds();
         if (summary.firstBound >= end) {
             return true;
         }

@@ -129,6 +129,15 @@ final class Removal {
         return true;
     }
 
+    /** Marks a live message of a known size that the subjects' index has let go of. */
+    void markUnindexed(Place place) {
+        Marks marks = marked.computeIfAbsent(
+                place.block(), block -> new Marks(Objects.requireNonNull(content.blocks.info(batch, block))));
+        marks.all.set((int) (place.sequence() - place.block()));
+        marks.bytes += place.size();
+        count++;
+    }
+
     /** Says that nothing older than what is marked stays, of any subject that is marked. */
     void fromOldest() {
         fromOldest = true;

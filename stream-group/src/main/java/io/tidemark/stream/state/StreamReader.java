@@ -94,7 +94,7 @@ public final class StreamReader {
 
     /** True while a walk in order may miss messages, see {@link Overlaps}. */
     public boolean awaitsRepair() {
-        return totals().mayOverlap();
+        return blocks().totals().mayOverlap();
     }
 
     public long createdAtNanos() {
@@ -204,6 +204,22 @@ public final class StreamReader {
                 .find(isEverything(filter) ? SubjectFilter.ALL : filter, from, to, limit);
     }
 
+    /** No message from a sequence on and before the one returned passes. Reads a row for each subject, and none with wildcards. */
+    public long firstPossible(SubjectFilter filter, long from) {
+        if (filter.isAll() || hasWildcard(filter)) {
+            return from;
+        }
+        long first = lastSequence() + 1;
+        try (SubjectMatches matches = subjects(filter)) {
+            while (matches.next()) {
+                if (matches.last().sequence() >= from) {
+                    first = Math.min(first, matches.bounds().firstBound);
+                }
+            }
+        }
+        return Math.max(from, first);
+    }
+
     /** Gets messages with consecutive sequences, ascending. */
     public interface Runs {
         void add(long first, long last);
@@ -235,7 +251,7 @@ public final class StreamReader {
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 if (matches.last().sequence() >= fromSequence) {
-                    subjects.put(matches.subject(), matches.summary());
+                    subjects.put(matches.subject(), matches.bounds());
                     if (subjects.size() > MAX_MERGED_SUBJECTS) {
                         return new BlockCursor(reads, blocks(), filter, fromSequence);
                     }
@@ -395,7 +411,7 @@ public final class StreamReader {
         if (matches.last().sequence() <= upToSequence) {
             return matches.last().sequence();
         }
-        SubjectSummary summary = matches.summary();
+        SubjectSummary summary = matches.bounds();
         return summary.firstBound > upToSequence
                 ? 0
                 : SubjectIndex.last(reads, stream, totals, matches.subject(), summary, upToSequence);

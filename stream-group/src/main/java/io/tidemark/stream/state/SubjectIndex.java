@@ -58,9 +58,7 @@ final class SubjectIndex {
         if (summary == null || summary.isCutOff(totals)) {
             return null;
         }
-        return summary.isListed && !isLimited.getAsBoolean()
-                ? summary
-                : corrected(reads, stream, totals, subject, summary);
+        return mayStayStale(summary) ? summary : corrected(reads, stream, totals, subject, summary);
     }
 
     private @Nullable SubjectSummary cached(Reads reads, Bytes subject) {
@@ -88,8 +86,8 @@ final class SubjectIndex {
             BitSet offsets,
             Place first,
             Place last) {
-        if (before == null && totals.cutAt > 0) {
-            correct(batch, subject);
+        if (before == null) {
+            dropCutOff(batch, subject);
         }
         SubjectSummary summary = before == null ? new SubjectSummary(first) : before;
         int added = offsets.cardinality();
@@ -107,19 +105,46 @@ final class SubjectIndex {
         put(batch, subject, summary);
     }
 
+    /** A subject without messages may have a summary that the sweep behind a {@link Cut} hasn't reached. */
+    private void dropCutOff(WriteBatch batch, Bytes subject) {
+        if (totals.hasStaleSummaries) {
+            correct(batch, subject);
+        }
+    }
+
+    /** Makes a message the only one of a subject that has no rows; {@code before} as for {@link #add}. */
+    void replace(WriteBatch batch, Bytes subject, @Nullable SubjectSummary before, Place only) {
+        if (before == null) {
+            dropCutOff(batch, subject);
+        }
+        SubjectSummary summary = new SubjectSummary(only);
+        summary.count = 1;
+        put(batch, subject, summary);
+    }
+
     private void list(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
         batch.put(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, block), Offsets.encode(offsets));
     }
 
     /** Writes a subject's part of a block into which messages were moved; {@link #drop} came before. */
     void move(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
-        SubjectSummary summary = known(batch, subject);
+        SubjectSummary summary = changing(batch, subject);
         summary.first = moved(summary.first, block, offsets);
         summary.last = Objects.requireNonNull(moved(summary.last, block, offsets));
         if (summary.isListed) {
             list(batch, subject, block, offsets);
         }
         put(batch, subject, summary);
+    }
+
+    /** The summary of a subject whose messages go or move. It stays stale where {@link #find} leaves it so. */
+    private SubjectSummary changing(WriteBatch batch, Bytes subject) {
+        SubjectSummary summary = cached(batch, subject);
+        return summary != null && mayStayStale(summary) ? summary : known(batch, subject);
+    }
+
+    private boolean mayStayStale(SubjectSummary summary) {
+        return summary.isListed && !isLimited.getAsBoolean();
     }
 
     /** The exact summary of a subject that has messages. */
@@ -157,7 +182,7 @@ final class SubjectIndex {
 
     /** Takes positions out of a subject's part of a block; {@link #settle} must follow. */
     void remove(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
-        if (!known(batch, subject).isListed) {
+        if (!changing(batch, subject).isListed) {
             return;
         }
         Bytes key = SubjectRows.key(stream, subject, block);
@@ -176,7 +201,7 @@ final class SubjectIndex {
 
     /** Drops a subject's part of a block that goes as a whole; {@link #settle} must follow. */
     void drop(WriteBatch batch, Bytes subject, long block) {
-        if (known(batch, subject).isListed) {
+        if (changing(batch, subject).isListed) {
             batch.delete(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, block));
         }
     }
@@ -206,10 +231,16 @@ final class SubjectIndex {
         if (isLastGone) {
             summary.last = lastPlace(batch, subject, summary);
         }
+        if (summary.isCutOff(totals)) {
+            delete(batch, subject);
+            return false;
+        }
         if (summary.count == 1) {
             batch.delete(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, summary.last.block()));
             summary.leave(summary.last);
-        } else if (fromOldest || lowest <= summary.firstBound) {
+        } else if (!summary.isStale(totals) && (fromOldest || lowest <= summary.firstBound)) {
+            // A stale summary keeps its bound, which says that its count is still to be corrected.
+
             summary.firstBound = Math.max(summary.firstBound, (fromOldest ? highest : lowest) + 1);
             summary.first = null;
         }
@@ -297,16 +328,12 @@ final class SubjectIndex {
 
     /** The subject's last sequence at or before this one; 0 where there is none. */
     static long last(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long upTo) {
-        try (SubjectRows rows =
-                SubjectRows.backward(reads, stream, subject, summary, lowestRow(totals, summary), upTo)) {
-            while (rows.next()) {
-                int offset = rows.offsets().previousSetBit((int) Math.min(Integer.MAX_VALUE, upTo - rows.block()));
-                if (offset >= 0) {
-                    return rows.block() + offset;
-                }
-            }
-            return 0;
-        }
+        long[] last = {0};
+        newest(reads, stream, totals, subject, summary, upTo, sequence -> {
+            last[0] = sequence;
+            return false;
+        });
+        return last[0];
     }
 
     private static long lowestRow(Totals totals, SubjectSummary summary) {

@@ -68,7 +68,7 @@ final class SubjectMatches implements AutoCloseable {
                 return false;
             }
             if ((filter.isAll() || filter.matches(subject.utf8()))
-                    && (totals.cutAt == 0 || !stored().isCutOff(totals))) {
+                    && (!totals.hasStaleSummaries || !stored().isCutOff(totals))) {
                 return true;
             }
         }
@@ -92,6 +92,12 @@ final class SubjectMatches implements AutoCloseable {
     /** The subject's newest message; never costs a look at its rows. */
     SubjectSummary.Place last() {
         return stored().last;
+    }
+
+    /** The summary for finding messages. Never costs a look at its rows, so behind a {@link Cut} its count may be too high. */
+    SubjectSummary bounds() {
+        SubjectSummary row = stored();
+        return row.isListed && row.isStale(totals) ? row.newest(row.count, totals.cutAt) : summary();
     }
 
     SubjectSummary summary() {

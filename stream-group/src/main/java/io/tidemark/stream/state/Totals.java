@@ -23,6 +23,10 @@ final class Totals {
     /** For {@link #checkedTo}: no two blocks overlap. */
     static final long ALL_CHECKED = Long.MAX_VALUE;
 
+    // The bits of the row's flags.
+    private static final int EMPTIED = 1;
+    private static final int STALE_SUMMARIES = 2;
+
     long messages;
     long bytes;
     long firstSequence = 1;
@@ -56,6 +60,8 @@ final class Totals {
     long checkedTo;
     /** All blocks below it went at once, see {@link Cut}: what the subjects' index still says of them doesn't count. */
     long cutAt;
+    /** {@link IndexSweep} has yet to correct some subjects' summaries. */
+    boolean hasStaleSummaries;
     /** The message id of the last message stored; empty where it had none. */
     Bytes lastMessageId = Bytes.EMPTY;
 
@@ -79,7 +85,9 @@ final class Totals {
         totals.subjects = reader.varint();
         totals.metaRevision = reader.varint();
         totals.expireAtNanos = reader.varint();
-        totals.emptied = reader.u8() == 1;
+        int flags = reader.u8();
+        totals.emptied = (flags & EMPTIED) != 0;
+        totals.hasStaleSummaries = (flags & STALE_SUMMARIES) != 0;
         if (version == 1) {
             totals.measuredFrom = totals.lastSequence + 1;
             totals.holdsOthers = totals.messages > 0;
@@ -117,7 +125,7 @@ final class Totals {
                 .varint(subjects)
                 .varint(metaRevision)
                 .varint(expireAtNanos)
-                .u8(emptied ? 1 : 0)
+                .u8((emptied ? EMPTIED : 0) | (hasStaleSummaries ? STALE_SUMMARIES : 0))
                 .varint(longestBlock)
                 .varint(measuredFrom)
                 .u8(holdsOthers ? 1 : 0)

@@ -342,6 +342,8 @@ final class ConsumerLawsTest {
             List<ConsumerSnapshot> all = consumers().all();
             for (ConsumerSnapshot consumer : all) {
                 ConsumerPosition position = consumer.position();
+                checkCounts(consumer);
+                checkCounts(consumer.upTo(position.deliveredStream() - 2, position.deliveredConsumer()));
                 assertThat(position.floorStream()).as(when).isLessThanOrEqualTo(position.deliveredStream());
                 assertThat(position.floorConsumer()).as(when).isLessThanOrEqualTo(position.deliveredConsumer());
                 for (PendingDelivery pending : consumer.pending()) {
@@ -354,6 +356,18 @@ final class ConsumerLawsTest {
                 }
             }
             checkRetention(reader, all, when);
+        }
+
+        private void checkCounts(ConsumerSnapshot consumer) {
+            List<Integer> counts = consumer.pending().stream()
+                    .filter(each -> each.streamSequence() <= consumer.position().deliveredStream())
+                    .map(PendingDelivery::count)
+                    .filter(count -> count > 0)
+                    .toList();
+            assertThat(consumers().unsettled(consumer.id(), consumer.position()))
+                    .isEqualTo(new Unsettled(
+                            counts.size(),
+                            counts.stream().filter(count -> count > 1).count()));
         }
 
         private void checkRetention(StreamReader reader, List<ConsumerSnapshot> all, String when) {

@@ -35,7 +35,11 @@ final class ConsumerTablesGoldenTest {
         List<String> lines = List.of(
                 "revision " + hex(ConsumerTables.revisionKey(7)),
                 row("definition", ConsumerTables.definitionKey(PREFIX), ConsumerTables.encode(DEFINITION)),
-                row("position", ConsumerTables.positionKey(PREFIX), ConsumerTables.encode(POSITION)),
+                row("position", ConsumerTables.positionKey(PREFIX), ConsumerTables.encode(POSITION, null)),
+                row(
+                        "counted",
+                        ConsumerTables.positionKey(PREFIX),
+                        ConsumerTables.encode(POSITION, new Unsettled(5, 2))),
                 row("pending", ConsumerTables.pendingKey(PREFIX, PAGE), PendingPages.encode(PENDING)));
 
         if (Boolean.getBoolean("golden.rewrite")) {
@@ -49,7 +53,8 @@ final class ConsumerTablesGoldenTest {
         Bytes pendingKey = ConsumerTables.pendingKey(PREFIX, PAGE);
 
         assertThat(ConsumerTables.definition(ConsumerTables.encode(DEFINITION))).isEqualTo(DEFINITION);
-        assertThat(ConsumerTables.position(ConsumerTables.encode(POSITION))).isEqualTo(POSITION);
+        assertThat(ConsumerTables.position(ConsumerTables.encode(POSITION, null)))
+                .isEqualTo(POSITION);
         assertThat(PendingPages.decode(ConsumerTables.firstSequenceOf(pendingKey), PendingPages.encode(PENDING)))
                 .isEqualTo(PENDING);
         assertThat(SequenceMap.firstOf(PAGE + 127)).isEqualTo(PAGE);

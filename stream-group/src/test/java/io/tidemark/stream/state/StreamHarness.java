@@ -6,6 +6,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
@@ -24,6 +25,7 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** A stream's state machine on a memory store, one entry per command. */
@@ -130,6 +132,26 @@ final class StreamHarness {
 
     StreamReader reader() {
         return new StreamReader(store, STREAM);
+    }
+
+    /** The store, for reads that {@link #rows} counts from now on. */
+    Reads counted() {
+        rows.take();
+        return rows.counting(store).batch();
+    }
+
+    /** Appends one block. */
+    void publish(int count, IntFunction<String> subjectOf) {
+        MessageBlock.Builder block = new MessageBlock.Builder(64);
+        for (int i = 0; i < count; i++) {
+            block.add(Bytes.utf8(subjectOf.apply(i)), Bytes.EMPTY, Bytes.utf8("x"));
+        }
+        append(block.build());
+    }
+
+    void configure(String... options) {
+        apply(nextConfigure(
+                Configs.parse(Stream.concat(Stream.of("S"), Stream.of(options)).toList())));
     }
 
     /** The sequences that a client can read. */
