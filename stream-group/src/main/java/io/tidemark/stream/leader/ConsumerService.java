@@ -342,13 +342,18 @@ abstract class ConsumerService {
         boolean isDoomed = hasTaker() && !scope.blocks().awaitsRepair(view) && source.isNextDoomed(view);
         // An ack may make room for a doomed message, which would then stay for ever behind its consumer.
         if (isDoomed ? scope.retainsByAcks() : scope.blocks().awaitsRepair(view)) {
-            waitsUntil(nowNanos + UNFINISHED_RETRY_NANOS, nowNanos);
+            awaitUnfinished(nowNanos);
             return false;
         }
         if (isDoomed) {
             source.take();
         }
         return isDoomed || serveOne(view, nowNanos);
+    }
+
+    /** Goes on a little later, when the stream may have finished a removal or a repair. */
+    final void awaitUnfinished(long nowNanos) {
+        waitsUntil(nowNanos + UNFINISHED_RETRY_NANOS, nowNanos);
     }
 
     /** Returns false where nothing more can be done now. */

@@ -253,7 +253,9 @@ final class RecordedConsumer extends ConsumerService {
             return false;
         }
         if (!prepared.isEmpty()) {
-            return again == null && !prepared.isUnwanted() ? offerPrepared(view, nowNanos) : withdraw(view);
+            return again == null && !prepared.isUnwanted() && !scope.blocks().holdsDoomed(view)
+                    ? offerPrepared(view, nowNanos)
+                    : withdraw(view);
         }
         if (again == null && isFull()) {
             return false;
@@ -267,6 +269,10 @@ final class RecordedConsumer extends ConsumerService {
         }
         if (message == null) {
             pulls.endReached();
+            return false;
+        }
+        if (scope.blocks().holdsDoomed(view) && view.reader().doomed().includes(message)) {
+            awaitUnfinished(nowNanos);
             return false;
         }
         if (again == null && ordersSubjects && pending.lines.isBusy(message.subject())) {

@@ -165,6 +165,12 @@ final class Consumers {
             StreamTables.deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
             givenUp.forget(batch, state.id());
             effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
+            if (SourcingConsumer.isOne(state.config())
+                    && !byId.isEmpty()
+                    && rules.get().isAtLeast(Rules.FORMAT_6)) {
+                FinishedJobs.begin(batch, stream, state);
+                effects.add(new StreamEffect.FreeNeeded(stream));
+            }
         }
         return new StreamReply.Done();
     }

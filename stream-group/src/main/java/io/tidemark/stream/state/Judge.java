@@ -279,7 +279,10 @@ final class Judge {
 
     private long expectedSubjectsLast(Touched own, @Nullable String other) {
         if (other == null) {
-            return own.lastSequence();
+            boolean isPurged = content.totals.holdsDoomed
+                    && new Doomed(reads, content.stream, content.totals)
+                            .includes(own.subject.utf8(), own.lastSequence());
+            return isPurged ? 0 : own.lastSequence();
         }
         if (!Subject.isValid(other)) {
             return 0;

@@ -12,7 +12,7 @@ import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.List;
-import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out a purge or a roll-up. It is done at once where little goes, or the oldest of all subjects. Otherwise a part goes, and
@@ -78,27 +78,46 @@ final class Purging {
         return new Purge(purge.filter(), end, keep, purge.inSteps(), fromSubject);
     }
 
+    /** So many went of what lies below {@code end}; {@code next} is the subject to go on with, null where nothing is left. */
+    private Purged step(Purge purge, long end, long count, @Nullable String next) {
+        if (purge.inSteps() && content.follows(Rules.FORMAT_6)) {
+            new AskedPurges(content.stream, position, batch, effects).stepped(purge.filter(), end, next == null);
+        }
+        return new Purged(count, next == null ? null : rest(purge, end, 0, next));
+    }
+
     /** Purges all subjects below {@code end}. */
     private Purged below(Purge purge, long end) {
         if (end <= content.totals.firstSequence) {
-            return done(0);
+            return step(purge, end, 0, null);
         }
         Removal removal = removal();
         long staying = content.blocks.countFrom(batch, end, limit + 1);
         if (content.totals.messages - staying > limit && staying <= limit) {
-            return done(removal.keepFrom(cause, end));
+            return step(purge, end, removal.keepFrom(cause, end), null);
         }
         long cut = new Cut(content, position, batch, effects).below(end, cause);
         boolean isWhole = removal.markBelow(end, limit);
-        return new Purged(cut + removal.commit(cause), isWhole ? null : rest(purge, end, 0, ""));
+        return step(purge, end, cut + removal.commit(cause), isWhole ? null : "");
     }
 
     /** The oldest of some subjects, all of them together counted. */
     private Purged butNewest(Purge purge, SubjectFilter filter, long end) {
-        if (content.follows(Rules.FORMAT_6) && Long.compareUnsigned(purge.keep(), limit) <= 0) {
-            long kept = oldestKept(filter, end, purge.keep());
-            return kept == 0 ? done(0) : subjects(purge, filter, kept);
+        if (!content.follows(Rules.FORMAT_6) || content.totals.mayOverlap()) {
+            return butNewestByCounting(purge, filter, end);
         }
+        KeptMessages.Bound kept = new KeptMessages(content, batch, filter, VISITS_PER_REMOVED * limit)
+                .lower(new KeptMessages.Bound(end, purge.keep()));
+        if (kept.end() <= content.totals.firstSequence) {
+            return done(0);
+        }
+        return kept.keep() == 0
+                ? subjects(purge, filter, kept.end())
+                : new Purged(0, rest(purge, kept.end(), kept.keep(), ""));
+    }
+
+    /** For older entries, and for blocks that aren't in order yet: counts all that passes, in each step. */
+    private Purged butNewestByCounting(Purge purge, SubjectFilter filter, long end) {
         StreamReader reader = new StreamReader(batch, content.stream);
         long count = reader.count(filter, 1) - reader.count(filter, end);
         if (Long.compareUnsigned(purge.keep(), count) >= 0) {
@@ -115,47 +134,6 @@ final class Purging {
             removal.mark(sequence);
         }
         return new Purged(removal.commit(cause), isWhole ? null : rest(purge, end, purge.keep(), ""));
-    }
-
-    /** The lowest of the {@code keep} highest sequences below {@code end}; 0 where there are fewer. */
-    private long oldestKept(SubjectFilter filter, long end, long keep) {
-        Highest kept = new Highest(keep);
-        try (SubjectMatches matches = new SubjectMatches(batch, content.stream, content.totals, filter, Bytes.EMPTY)) {
-            while (matches.next()) {
-                if (matches.last().sequence() > kept.bound()) {
-                    SubjectIndex.newest(
-                            batch,
-                            content.stream,
-                            content.totals,
-                            matches.subject(),
-                            matches.bounds(),
-                            end - 1,
-                            kept::offer);
-                }
-            }
-        }
-        return kept.bound();
-    }
-
-    /** The highest of the sequences that are offered. */
-    private static final class Highest {
-        private final PriorityQueue<Long> sequences = new PriorityQueue<>();
-        private final long count;
-
-        Highest(long count) {
-            this.count = count;
-        }
-
-        /** The lowest of them; 0 while there are too few. */
-        long bound() {
-            return sequences.size() < count ? 0 : sequences.element();
-        }
-
-        /** Returns whether it is among them. */
-        boolean offer(long sequence) {
-            sequences.add(sequence);
-            return sequences.size() <= count || sequences.remove() != sequence;
-        }
     }
 
     /** One subject after the other. */
@@ -177,7 +155,7 @@ final class Purging {
                 next = matches.subject().utf8();
             }
         }
-        return new Purged(removal.commit(cause), next == null ? null : rest(purge, end, 0, next));
+        return step(purge, end, removal.commit(cause), next);
     }
 
     /** Returns false where some are left. */

@@ -89,7 +89,11 @@ public final class StreamReader {
 
     /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
     public boolean needsFreeing() {
-        return Unfinished.isLeft(reads, stream) || IndexSweep.isLeft(reads, stream) || awaitsRepair();
+        return Unfinished.isLeft(reads, stream)
+                || IndexSweep.isLeft(reads, stream)
+                || FinishedJobs.isLeft(reads, stream)
+                || totals().holdsDoomed
+                || awaitsRepair();
     }
 
     /** True while a walk in order may miss messages, see {@link Overlaps}. */
@@ -165,16 +169,28 @@ public final class StreamReader {
     public @Nullable StoredMessage last(SubjectFilter filter) {
         if (isEverything(filter) || hasWildcard(filter)) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
-            return sequence == 0 ? null : find(sequence);
+            StoredMessage newest = sequence == 0 ? null : find(sequence);
+            if (sequence == 0 || newest != null) {
+                return newest;
+            }
         }
         SubjectSummary.Place last = null;
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 SubjectSummary.Place own = matches.last();
-                last = last == null || own.sequence() > last.sequence() ? own : last;
+                if ((last == null || own.sequence() > last.sequence()) && !isHidden(matches, own.sequence())) {
+                    last = own;
+                }
             }
         }
         return last == null ? null : blocks().at(reads, last);
+    }
+
+    /** Where a message is hidden, so are all older ones of its subject. */
+    private boolean isHidden(SubjectMatches matches, long sequence) {
+        return hidesDoomed
+                && !doomed().isEmpty()
+                && doomed().includes(matches.subject().utf8(), sequence);
     }
 
     /** Null where the message isn't there (any more). */
@@ -398,7 +414,7 @@ public final class StreamReader {
         try (SubjectMatches matches = subjects(filter)) {
             while (sequences.size() <= limit && matches.next()) {
                 long last = lastOf(totals, matches, upToSequence);
-                if (last > 0) {
+                if (last > 0 && !isHidden(matches, last)) {
                     sequences.add(last);
                 }
             }

@@ -26,6 +26,7 @@ final class Totals {
     // The bits of the row's flags.
     private static final int EMPTIED = 1;
     private static final int STALE_SUMMARIES = 2;
+    private static final int DOOMED = 4;
 
     long messages;
     long bytes;
@@ -62,6 +63,8 @@ final class Totals {
     long cutAt;
     /** {@link IndexSweep} has yet to correct some subjects' summaries. */
     boolean hasStaleSummaries;
+    /** There may be {@link Doomed} messages. */
+    boolean holdsDoomed;
     /** The message id of the last message stored; empty where it had none. */
     Bytes lastMessageId = Bytes.EMPTY;
 
@@ -88,6 +91,7 @@ final class Totals {
         int flags = reader.u8();
         totals.emptied = (flags & EMPTIED) != 0;
         totals.hasStaleSummaries = (flags & STALE_SUMMARIES) != 0;
+        totals.holdsDoomed = (flags & DOOMED) != 0;
         if (version == 1) {
             totals.measuredFrom = totals.lastSequence + 1;
             totals.holdsOthers = totals.messages > 0;
@@ -125,7 +129,7 @@ final class Totals {
                 .varint(subjects)
                 .varint(metaRevision)
                 .varint(expireAtNanos)
-                .u8((emptied ? EMPTIED : 0) | (hasStaleSummaries ? STALE_SUMMARIES : 0))
+                .u8((emptied ? EMPTIED : 0) | (hasStaleSummaries ? STALE_SUMMARIES : 0) | (holdsDoomed ? DOOMED : 0))
                 .varint(longestBlock)
                 .varint(measuredFrom)
                 .u8(holdsOthers ? 1 : 0)

@@ -8,6 +8,7 @@ import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation.Purge;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamReply.FrameOutcome.Purged;
@@ -17,6 +18,7 @@ import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,17 +57,38 @@ final class Unfinished {
         }
     }
 
-    /** Does the next part of one of them. Returns false where none was left. */
-    boolean proceed(long limit) {
-        if (!content.isRemoving) {
-            return false;
+    /** Does the next part of one of them. */
+    void proceed(long limit) {
+        if (content.totals.holdsDoomed) {
+            new AskedPurges(content.stream, position, batch, effects)
+                    .takeAbandoned()
+                    .forEach(purge -> note(purge, Cause.PURGE));
         }
-        boolean isDone = purge(limit) || limitSubjects(limit) || dropUnneeded(limit);
-        content.isRemoving = isLeft(batch, content.stream);
         if (content.isRemoving) {
-            left();
+            if (!purge(limit) && !limitSubjects(limit)) {
+                dropUnneeded(limit);
+            }
+            content.isRemoving = isLeft(batch, content.stream);
+            if (content.isRemoving) {
+                left();
+            }
+        } else {
+            new FinishedJobs(content, position, batch, effects).proceed(limit);
         }
-        return isDone;
+        if (content.isRemoving || content.totals.holdsDoomed) {
+            showDoomed();
+        }
+    }
+
+    /** Lets the totals say whether readers have to look for {@link Doomed} messages. */
+    private void showDoomed() {
+        boolean holdsDoomed = content.follows(Rules.FORMAT_6)
+                && (limitsSubjects(batch, content.stream)
+                        || !purges(batch, content.stream).isEmpty());
+        if (holdsDoomed != content.totals.holdsDoomed) {
+            content.totals.holdsDoomed = holdsDoomed;
+            content.totals.write(batch, content.stream);
+        }
     }
 
     private void left() {
@@ -79,9 +102,16 @@ final class Unfinished {
     Purged purge(Purge purge, Cause cause, long limit) {
         Purged purged = new Purging(content, position, batch, effects, cause, limit).carryOut(purge);
         Purge rest = purged.rest();
-        if (rest == null || purge.inSteps()) {
-            return purged;
+        if (rest != null && !purge.inSteps()) {
+            note(rest, cause);
         }
+        if (rest != null || content.totals.holdsDoomed) {
+            showDoomed();
+        }
+        return purge.inSteps() ? purged : new Purged(purged.count());
+    }
+
+    private void note(Purge rest, Cause cause) {
         Bytes from = Bytes.utf8(rest.fromSubject());
         long number = position.index();
         Bytes key = purgeKey(number);
@@ -100,7 +130,6 @@ final class Unfinished {
                         .bytes(Bytes.utf8(rest.filter()))
                         .toBytes());
         left();
-        return new Purged(purged.count());
     }
 
     private boolean purge(long limit) {
@@ -127,15 +156,17 @@ final class Unfinished {
         return new Purge(value.rest().utf8(), before, keep, false, from);
     }
 
-    /** What is left of a stream's roll-ups. */
-    static List<Purge> rollUps(Reads reads, int stream) {
-        List<Purge> left = new ArrayList<>();
+    /** What is left of a stream's purges and roll-ups, as far as they know where they end. */
+    static List<Purge> purges(Reads reads, int stream) {
+        List<Purge> left = new ArrayList<>(AskedPurges.all(reads, stream));
         Bytes first = StreamTables.stateKey(stream, StreamTables.PURGE_ROW);
         try (Cursor rows = reads.scan(StreamTables.STATE, first, first.prefixEnd())) {
             while (rows.next()) {
                 BytesReader value = new BytesReader(rows.value());
-                if (value.u8() == 1) {
-                    left.add(decode(value));
+                value.u8(); // the cause
+                Purge purge = decode(value);
+                if (purge.keep() == 0) {
+                    left.add(purge);
                 }
             }
         }
@@ -158,6 +189,11 @@ final class Unfinished {
     void limitSubjects() {
         batch.put(StreamTables.STATE, key(StreamTables.SUBJECT_LIMIT_ROW), Bytes.EMPTY);
         limitSubjects(content.maxRemoved);
+        if (content.follows(Rules.FORMAT_6)) {
+            // This may have finished an earlier change of the limit: a replica that starts now finds no row.
+            content.isRemoving = isLeft(batch, content.stream);
+        }
+        showDoomed();
     }
 
     private boolean limitSubjects(long limit) {
@@ -249,14 +285,12 @@ final class Unfinished {
         }
     }
 
-    private boolean dropUnneeded(long limit) {
+    private void dropUnneeded(long limit) {
         Bytes running = batch.get(StreamTables.STATE, key(StreamTables.INTEREST_ROW));
-        if (running == null) {
-            return false;
+        if (running != null) {
+            BytesReader round = new BytesReader(running);
+            look(round.i64(), round.i64(), round.u8() == 1, limit);
         }
-        BytesReader round = new BytesReader(running);
-        look(round.i64(), round.i64(), round.u8() == 1, limit);
-        return true;
     }
 
     /** Looks at some messages. A round that was asked for meanwhile begins when this one has ended. */
@@ -281,9 +315,21 @@ final class Unfinished {
 
     /** Returns the sequence to go on with; 0 at the end. */
     private long markUnneeded(Removal removal, long from, long end, long limit) {
+        return markWhere(
+                new StreamReader(batch, content.stream),
+                removal,
+                from,
+                end,
+                limit,
+                message -> !content.consumers.isNeeded(batch, message.sequence(), message.subject()));
+    }
+
+    /** Looks at up to {@code limit} messages. Returns the sequence to go on with; 0 at the end. */
+    static long markWhere(
+            StreamReader reader, Removal removal, long from, long end, long limit, Predicate<StoredMessage> goes) {
         long looked = 0;
         long bytes = 0;
-        try (MessageCursor messages = new StreamReader(batch, content.stream).scan(SubjectFilter.ALL, from)) {
+        try (MessageCursor messages = reader.scan(SubjectFilter.ALL, from)) {
             while (messages.next()) {
                 StoredMessage message = messages.message();
                 long sequence = message.sequence();
@@ -294,7 +340,7 @@ final class Unfinished {
                     return sequence;
                 }
                 bytes += message.payload().size() + message.headers().size();
-                if (!content.consumers.isNeeded(batch, sequence, message.subject())) {
+                if (goes.test(message)) {
                     removal.mark(sequence);
                 }
             }
