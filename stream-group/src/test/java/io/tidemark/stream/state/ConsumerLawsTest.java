@@ -146,7 +146,7 @@ final class ConsumerLawsTest {
             isConfigured = true;
             List<ConsumerSnapshot> before = consumers().all();
             StreamReply reply = stream.apply(position, new StreamEntry(StreamHarness.STREAM, command));
-            note(command, reply);
+            note(command, reply, before);
             if (command instanceof StreamCommand.RecordProgress progress) {
                 before.forEach(consumer -> noteSkipped(consumer, recorded(consumer.id(), progress, reply)));
             }
@@ -266,7 +266,7 @@ final class ConsumerLawsTest {
             return new ConsumerProgress(id, settlements, deliveries);
         }
 
-        private void note(StreamCommand command, StreamReply reply) {
+        private void note(StreamCommand command, StreamReply reply, List<ConsumerSnapshot> before) {
             for (String id : List.copyOf(acked.keySet())) {
                 if (consumers().find(id) == null) {
                     acked.remove(id);
@@ -275,32 +275,32 @@ final class ConsumerLawsTest {
             if (!(reply instanceof StreamReply.Progressed progressed)) {
                 return;
             }
+            Map<String, Long> delivered = new TreeMap<>();
+            before.forEach(
+                    consumer -> delivered.put(consumer.id(), consumer.position().deliveredStream()));
             List<ConsumerProgress> asked = ((StreamCommand.RecordProgress) command).consumers();
             for (int i = 0; i < asked.size(); i++) {
                 if (progressed.consumers().get(i).known()) {
-                    note(asked.get(i), progressed.consumers().get(i));
+                    note(asked.get(i), progressed.consumers().get(i), delivered);
                 }
             }
         }
 
-        private void note(ConsumerProgress progress, ConsumerOutcome outcome) {
+        /** {@code delivered} says how far each consumer is: a command may name one twice. */
+        private void note(ConsumerProgress progress, ConsumerOutcome outcome, Map<String, Long> delivered) {
             Set<Long> known = acked.computeIfAbsent(progress.consumerId(), id -> new TreeSet<>());
-            for (int i = 0; i < outcome.recorded().size(); i++) {
-                if (outcome.recorded().get(i)) {
-                    assertThat(known)
-                            .doesNotContain(progress.deliveries().get(i).streamSequence());
-                }
-            }
             for (Settlement settlement : progress.settlements()) {
-                ConsumerSnapshot now = consumers().find(progress.consumerId());
                 boolean isAck =
                         settlement.kind() == Settlement.Kind.ACK || settlement.kind() == Settlement.Kind.TERMINATE;
-                boolean wasDelivered = now != null
-                        && settlement.streamSequence() <= now.position().deliveredStream()
-                        && progress.deliveries().stream()
-                                .noneMatch(each -> each.streamSequence() >= settlement.streamSequence());
-                if (isAck && wasDelivered) {
+                if (isAck && settlement.streamSequence() <= delivered.getOrDefault(progress.consumerId(), 0L)) {
                     known.add(settlement.streamSequence());
+                }
+            }
+            for (int i = 0; i < outcome.recorded().size(); i++) {
+                if (outcome.recorded().get(i)) {
+                    long sequence = progress.deliveries().get(i).streamSequence();
+                    assertThat(known).doesNotContain(sequence);
+                    delivered.merge(progress.consumerId(), sequence, Math::max);
                 }
             }
         }
