@@ -84,10 +84,9 @@ final class LinkPort implements AutoCloseable {
      * @return the line to be: to close it gives the attempt up
      */
     Line dial(String address, Function<Line, Line.End> using, Consumer<Throwable> failed) {
-        int colon = address.lastIndexOf(':');
+
         EventLoop loop = loops.next();
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(NodeNames.target(address));
         LinkTls.dialling(builder, config.tls());
         ManagedChannel channel = builder.eventLoopGroup(loop)
                 .channelType(Sockets.dialling())

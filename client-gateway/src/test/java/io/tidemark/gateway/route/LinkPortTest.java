@@ -185,4 +185,14 @@ class LinkPortTest {
         }
         assertThat(accepted).isEmpty();
     }
+
+    /** In brackets, so that no name server is asked. */
+    @Test
+    void aNameThatFitsNoUriIsLookedUpLikeAnyOther() throws Exception {
+        CompletableFuture<Throwable> failed = new CompletableFuture<>();
+
+        port(OLD).dial("[nats_1]:6222", line -> new Collecting("b", accepted), failed::complete);
+
+        assertThat(failed.get(60, TimeUnit.SECONDS)).hasMessageContaining("nats_1");
+    }
 }

@@ -53,6 +53,21 @@ class SenderTest {
     }
 
     @Test
+    void aBusyLinksFramesFitTheArraysThatTheyBeganIn() {
+        isReady = false;
+        for (int i = 0; i < 2_000; i++) {
+            sender.send(delivery(300));
+        }
+        isReady = true;
+        sender.resume();
+
+        assertThat(received()).hasSize(2_000);
+        assertThat(frames)
+                .hasSize(5)
+                .allSatisfy(frame -> assertThat(frame.array().length).isEqualTo(128 << 10));
+    }
+
+    @Test
     void aFullLinkHoldsPublishersAndDropsNothing() {
         isReady = false;
         int sent = 0;
