@@ -1,6 +1,8 @@
 package io.tidemark.gateway.door;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -13,6 +15,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Between frames and the bytes that the session knows: where a frame begins and ends means nothing. */
 final class WebSocketFrames extends ChannelDuplexHandler {
@@ -21,10 +24,15 @@ final class WebSocketFrames extends ChannelDuplexHandler {
 
     private boolean closeSent;
 
+    /** The last ping's content, while the client reads nothing: one pong answers all before it. */
+    private byte @Nullable [] unanswered;
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof PingWebSocketFrame ping) {
-            context.writeAndFlush(new PongWebSocketFrame(ping.content()));
+            unanswered = ByteBufUtil.getBytes(ping.content());
+            ping.release();
+            pong(context);
         } else if (message instanceof PongWebSocketFrame || message instanceof CloseWebSocketFrame) {
             ReferenceCountUtil.release(message);
             if (message instanceof CloseWebSocketFrame) {
@@ -34,6 +42,20 @@ final class WebSocketFrames extends ChannelDuplexHandler {
             context.fireChannelRead(frame.content());
         } else {
             ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        pong(context);
+        context.fireChannelWritabilityChanged();
+    }
+
+    private void pong(ChannelHandlerContext context) {
+        byte[] content = unanswered;
+        if (content != null && context.channel().isWritable()) {
+            unanswered = null;
+            context.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(content)));
         }
     }
 

@@ -2,9 +2,12 @@ package io.tidemark.gateway.door;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +27,20 @@ class WebSocketFramesTest {
         channel.runScheduledPendingTasks();
 
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aClientThatReadsNothingIsOwedOnePong() {
+        EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        for (int i = 1; i <= 3; i++) {
+            channel.writeInbound(new PingWebSocketFrame(Unpooled.copyInt(i)));
+        }
+        assertThat(channel.outboundMessages()).isEmpty();
+
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+        channel.runPendingTasks();
+
+        assertThat(channel.outboundMessages()).containsExactly(new PongWebSocketFrame(Unpooled.copyInt(3)));
     }
 }
