@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * others in turn. The first attempt leaves on the caller's thread, so that it stays behind what the caller sent to that node before.
  *
  * <p>A leader that is paused or cut off doesn't answer, and its link breaks only after a while. So what waits for it ends
- * as soon as a replica here knows another one: reads and plain acks are offered again, all else has an unknown outcome. What pauses between
+ * as soon as a replica here knows another one: reads and awaited acks are offered again, all else has an unknown outcome. What pauses between
  * two attempts goes on at once. What is for a stream that was deleted is refused.
  */
 public final class RoutedStreamClient implements StreamClient {

@@ -27,10 +27,10 @@ public sealed interface StreamRequest {
             acks = List.copyOf(acks);
         }
 
-        /** Those that a repetition doesn't harm; null where there are none. */
+        /** The plain acks whose clients wait, and would send them again themselves; null where there are none. */
         public @Nullable Acks repeatable() {
             List<Ack> harmless = acks.stream()
-                    .filter(ack -> ack.kind() == Ack.AckKind.ACK || ack.kind() == Ack.AckKind.IN_PROGRESS)
+                    .filter(ack -> ack.kind() == Ack.AckKind.ACK && !ack.reply().isEmpty())
                     .toList();
             return harmless.isEmpty() ? null : new Acks(stream, consumer, harmless);
         }
