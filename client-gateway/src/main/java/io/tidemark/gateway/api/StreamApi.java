@@ -192,7 +192,7 @@ final class StreamApi {
 
     /**
      * A purge of many messages takes several steps, so that others needn't wait for all of it. A few of them are under way at
-     * once: each goes on where the one before it in the log has ended, whatever it was told.
+     * once: each goes on where the one before it in the log has ended, whatever it was told. Steps that still search for what to keep go alone.
      */
     private static CompletableFuture<ApiAnswer> purged(ApiCall call, int stream, FrameOutcome outcome, long before) {
         if (!(outcome instanceof FrameOutcome.Purged purged)) {
@@ -205,7 +205,7 @@ final class StreamApi {
                     call.success(json -> json.flag("success", true).number("purged", count)));
         }
         CompletableFuture<FrameOutcome> next = call.frames().submit(stream, rest);
-        for (int step = 1; step < PURGE_STEPS_AT_ONCE; step++) {
+        for (int step = 1; rest.keep() == 0 && step < PURGE_STEPS_AT_ONCE; step++) {
             next = next.thenCombine(call.frames().submit(stream, rest), StreamApi::together);
         }
         return next.thenCompose(last -> purged(call, stream, last, count));

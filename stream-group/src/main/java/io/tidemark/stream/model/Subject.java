@@ -97,6 +97,9 @@ public record Subject(String text) {
 
     /** True where every subject that {@code other} covers is covered by this one. */
     public boolean covers(Subject other) {
+        if (!hasWildcard(text)) {
+            return text.equals(other.text);
+        }
         String[] mine = text.split("\\.", -1);
         String[] theirs = other.text.split("\\.", -1);
         for (int i = 0; i < mine.length; i++) {
