@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.SessionInfo;
 import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -59,6 +61,20 @@ class FullMemoryTest {
 
         client.send("UNSUB 1\r\nUNSUB 2\r\nSUB later 30000\r\nPUB later 1\r\nx\r\n");
         assertThat(client.barrier()).isEqualTo("MSG later 30000 1\r\nx\r\n");
+    }
+
+    @Test
+    void aClientWithFewSubscriptionsGetsThemBesideOneThatHasTakenAll() throws IOException {
+        RawClient greedy = gateway.client();
+        greedy.send(IntStream.range(0, 15_000)
+                .mapToObj(i -> "SUB s." + i + " " + i + "\r\n")
+                .collect(Collectors.joining()));
+        assertThat(greedy.barrier()).contains("maximum subscriptions exceeded");
+
+        RawClient modest = gateway.client();
+        modest.send("SUB mine 1\r\nPUB mine 1\r\nx\r\n");
+
+        assertThat(modest.barrier()).isEqualTo("MSG mine 1 1\r\nx\r\n");
     }
 
     @Test

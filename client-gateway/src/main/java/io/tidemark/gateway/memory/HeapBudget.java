@@ -87,6 +87,11 @@ public final class HeapBudget {
             return held.get() >= max;
         }
 
+        /** True until a tenth more than the share is held: that reserve is for holders that have little. */
+        public boolean hasReserve() {
+            return held.get() - max < max / 10;
+        }
+
         /** True where those that make no progress should hold little. */
         public boolean isHalfFull() {
             return held.get() >= max / 2;

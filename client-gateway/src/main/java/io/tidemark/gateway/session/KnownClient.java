@@ -106,7 +106,7 @@ final class KnownClient {
         return (max <= 0 || present < max)
                 && (own < 0 || present < own)
                 && (account.maxSubscriptions() < 0 || present < account.maxSubscriptions())
-                && setup.router().hasRoom();
+                && setup.router().hasRoom(present);
     }
 
     /** The largest message that it may publish, headers included. On the event loop. */

@@ -3,9 +3,11 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Match.QueueGroup;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -22,6 +24,7 @@ final class Deliveries {
     private final BiFunction<String, String, Match> lookUp;
     private final Supplier<Links> links;
     private final IntUnaryOperator random;
+    private final Losses losses = new Losses();
 
     /** {@code lookUp} finds anew who takes an account's subject. */
     Deliveries(BiFunction<String, String, Match> lookUp, Supplier<Links> links, IntUnaryOperator random) {
@@ -72,29 +75,92 @@ final class Deliveries {
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
             if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(StandIn.QUEUE))) {
-                Interest taker = deliverToOne(asked, match, queue);
-                delivered |= taker != null;
+                Interest taker = deliverToOne(asked, match, queue, List.of());
+                delivered |= taker instanceof Subscription;
                 if (taker instanceof RemoteInterest remote) {
                     add(queues, remote.node(), queue);
                 } else if (taker instanceof LeafInterest behind) {
                     add(queues, behind.leaf(), queue);
+                } else if (taker == null && isCutOff(queue)) {
+                    noMember(asked, queue.name);
                 }
             }
         }
         for (String node : match.plainNodes) {
-            delivered |= send(node, asked, true, taken(queues, node), 0);
+            List<String> taken = taken(queues, node);
+            if (send(node, asked, true, taken, 0)) {
+                delivered = true;
+            } else {
+                losses.add(asked.account, asked.to, "the link to " + node + " is down or full");
+                delivered |= offerElsewhere(asked, match, taken, node, 0);
+            }
         }
         for (Leaf leaf : match.leafs) {
-            delivered |= reaches(leaf, asked, taken(queues, leaf));
+            delivered |= sendOrOffer(leaf, asked, match, taken(queues, leaf), 0);
         }
-        queues.forEach((place, taken) -> {
-            if (place instanceof Leaf leaf) {
-                reaches(leaf, asked, taken);
-            } else {
-                send((String) place, asked, false, taken, 0);
-            }
-        });
+        return (!queues.isEmpty() && sendOrOffer(queues, asked, match, 0)) || delivered;
+    }
+
+    /** How many messages subscribers were known for and didn't get. */
+    long undelivered() {
+        return losses.total();
+    }
+
+    private boolean sendOrOffer(Map<Object, List<String>> byPlace, Asked asked, Match match, int hops) {
+        boolean delivered = false;
+        for (Map.Entry<Object, List<String>> place : byPlace.entrySet()) {
+            delivered |= sendOrOffer(place.getKey(), asked, match, place.getValue(), hops);
+        }
         return delivered;
+    }
+
+    /** Sends the message to a node or leaf; where that refuses, to other members of the queue groups. */
+    private boolean sendOrOffer(Object place, Asked asked, Match match, List<String> queues, int hops) {
+        return sendTo(place, asked, queues, hops) || offerElsewhere(asked, match, queues, place, hops);
+    }
+
+    private boolean sendTo(Object place, Asked asked, List<String> queues, int hops) {
+        return place instanceof Leaf leaf
+                ? reaches(leaf, asked, queues)
+                : hops <= MAX_HOPS && send((String) place, asked, false, queues, hops);
+    }
+
+    private boolean offerElsewhere(Asked asked, Match match, List<String> queues, Object refusing, int hops) {
+        boolean delivered = false;
+        for (String name : queues) {
+            QueueGroup queue = Objects.requireNonNull(match.queue(name));
+            List<Object> refused = new ArrayList<>(List.of(refusing));
+            Interest taker = deliverToOne(asked, match, queue, refused);
+            while (taker != null
+                    && !(taker instanceof Subscription)
+                    && !sendTo(place(taker), asked, List.of(name), hops)) {
+                refused.add(place(taker));
+                taker = deliverToOne(asked, match, queue, refused);
+            }
+            if (taker == null) {
+                noMember(asked, name);
+            }
+            delivered |= taker != null;
+        }
+        return delivered;
+    }
+
+    /** Whether the queue group has members on a node that no link is up to. */
+    private boolean isCutOff(QueueGroup queue) {
+        return Arrays.stream(queue.members)
+                .anyMatch(member ->
+                        member instanceof RemoteInterest remote && !links.get().isUp(remote.node()));
+    }
+
+    private void noMember(Asked asked, String queue) {
+        losses.add(asked.account, asked.to, "no member of queue group " + queue + " can be reached");
+    }
+
+    /** Where a member is sent its messages: the name of its node, its leaf, or the subscription itself. */
+    private static Object place(Interest member) {
+        return member instanceof RemoteInterest remote
+                ? remote.node()
+                : member instanceof LeafInterest behind ? behind.leaf() : member;
     }
 
     private static void add(Map<Object, List<String>> queues, Object place, QueueGroup queue) {
@@ -117,51 +183,51 @@ final class Deliveries {
     void deliver(Delivery delivery, Match match, @Nullable MessageTrace trace) {
         Asked asked = new Asked(
                 delivery.account(), delivery.to(), delivery.message(), delivery.queues(), null, delivery.leaf(), trace);
-        Map<Object, List<String>> behindLeafs = delivery.queues().isEmpty() ? Map.of() : new HashMap<>(0);
+        Map<Object, List<String>> onward = delivery.queues().isEmpty() ? Map.of() : new HashMap<>(0);
         for (String name : delivery.queues()) {
             QueueGroup queue = match.queue(name);
-            if (queue != null && deliverToQueue(asked, match, queue, delivery.hops()) instanceof LeafInterest behind) {
-                add(behindLeafs, behind.leaf(), queue);
+            Interest taker = queue == null ? null : deliverToQueue(asked, match, queue);
+            if (queue == null || taker == null) {
+                noMember(asked, name);
+            } else if (!(taker instanceof Subscription)) {
+                add(onward, place(taker), queue);
             }
         }
         if (delivery.plain()) {
             QueueGroup standIns = match.plain.length == 0 ? match.queue(StandIn.QUEUE) : null;
             if (standIns != null && standIns.here != null) {
                 // The subscriber has left since the other node sent the message.
-                offer(asked, standIns.here);
+                offer(asked, standIns.here, List.of());
             }
             for (Subscription subscription : match.plain) {
                 takes(subscription, asked);
             }
             for (Leaf leaf : match.leafs) {
-                reaches(leaf, asked, taken(behindLeafs, leaf));
+                sendOrOffer(leaf, asked, match, taken(onward, leaf), delivery.hops() + 1);
             }
         }
-        behindLeafs.forEach((leaf, taken) -> reaches((Leaf) leaf, asked, taken));
+        if (!onward.isEmpty()) {
+            sendOrOffer(onward, asked, match, delivery.hops() + 1);
+        }
     }
 
-    /** To a member here; where they have gone since the other node chose this one, to another node's. Returns who took it. */
-    private @Nullable Interest deliverToQueue(Asked asked, Match match, QueueGroup queue, int hops) {
-        Interest taker = queue.here == null ? null : offer(asked, queue.here);
-        if (taker == null) {
-            taker = deliverToOne(asked, match, queue);
-        }
-        if (taker instanceof RemoteInterest remote && hops < MAX_HOPS) {
-            send(remote.node(), asked, false, List.of(queue.name), hops + 1);
-        }
-        return taker;
+    /** As {@link #deliverToOne}, but members here come first: another node has chosen this one for them. */
+    private @Nullable Interest deliverToQueue(Asked asked, Match match, QueueGroup queue) {
+        Interest taker = queue.here == null ? null : offer(asked, queue.here, List.of());
+        return taker == null ? deliverToOne(asked, match, queue, List.of()) : taker;
     }
 
     /**
      * Gives the message to one member of the queue group, any that takes it: members may go while it is on its way to them.
      *
+     * @param refused the nodes and leafs whose members are passed over
      * @return who took it; another node's members, and those behind a leaf, still have to be sent it; null where there is nobody
      */
-    private @Nullable Interest deliverToOne(Asked asked, Match match, QueueGroup queue) {
+    private @Nullable Interest deliverToOne(Asked asked, Match match, QueueGroup queue, List<Object> refused) {
         QueueGroup group = queue;
         long generation = match.generation;
         for (int attempt = 0; group != null && attempt < MAX_ATTEMPTS; attempt++) {
-            Interest taker = offer(asked, group);
+            Interest taker = offer(asked, group, refused);
             if (taker != null) {
                 return taker;
             }
@@ -172,15 +238,15 @@ final class Deliveries {
         return null;
     }
 
-    private @Nullable Interest offer(Asked asked, QueueGroup queue) {
+    private @Nullable Interest offer(Asked asked, QueueGroup queue, List<Object> refused) {
         int first = queue.members.length == 1 ? 0 : queue.memberAt(random.applyAsInt(queue.weight));
         for (int i = 0; i < queue.members.length; i++) {
             Interest member = queue.members[(first + i) % queue.members.length];
-            if (takes(member, asked)) {
+            if ((refused.isEmpty() || !refused.contains(place(member))) && takes(member, asked)) {
                 return member;
             }
         }
-        return queue.behindLeafs == null ? null : offer(asked, queue.behindLeafs);
+        return queue.behindLeafs == null ? null : offer(asked, queue.behindLeafs, refused);
     }
 
     /** True where a member took it, or where it can be sent to one. */

@@ -13,6 +13,9 @@ import java.util.function.Predicate;
 final class InterestTable {
     private static final long SUBSCRIPTION_BYTES = 700;
 
+    /** A client with fewer subscriptions may use the reserve: it isn't the one that has filled the memory. */
+    private static final int FEW_SUBSCRIPTIONS = 100;
+
     private final Map<String, AccountSubjects> accounts = new ConcurrentHashMap<>();
     private final Map<LocalInterest, Integer> local = new ConcurrentHashMap<>();
     private final AtomicInteger subscriptions = new AtomicInteger();
@@ -180,8 +183,8 @@ final class InterestTable {
         local.keySet().forEach(action);
     }
 
-    /** False where there are so many subscriptions that no more should be taken. */
-    boolean hasRoom() {
-        return !memory.isFull();
+    /** Whether there is memory for another subscription of a client that has so many. */
+    boolean hasRoom(int present) {
+        return present < FEW_SUBSCRIPTIONS ? memory.hasReserve() : !memory.isFull();
     }
 }

@@ -65,10 +65,26 @@ public final class StandIn implements Receiver.Forwarding {
     public boolean forward() {
         for (String to : waiting()) {
             if (router.match(router.cacheHere(account), to).hasPlainSubscribers()) {
-                take(to).forEach(message -> router.deliver(router.cacheHere(account), to, message, List.of(), ""));
+                forward(to);
             }
         }
         return waiting().isEmpty();
+    }
+
+    /** Keeps the answers from the first one that is refused: the subscriber or its link may have gone again. */
+    private void forward(String to) {
+        List<Message> answers = take(to);
+        for (int i = 0; i < answers.size(); i++) {
+            if (!router.deliver(router.cacheHere(account), to, answers.get(i), List.of(), "")) {
+                putBack(to, answers.subList(i, answers.size()));
+                return;
+            }
+        }
+    }
+
+    private synchronized void putBack(String to, List<Message> answers) {
+        kept.computeIfAbsent(to, first -> new ArrayList<>()).addAll(0, answers);
+        answers.forEach(answer -> memory.add(bytes(answer)));
     }
 
     /** Stops listening. Returns how many answers haven't reached the client. */

@@ -231,9 +231,14 @@ public final class SubjectRouter {
         return new LocalInterest(account, subject, Delivery.STREAMS);
     }
 
-    /** False where there are so many subscriptions that no more should be taken. */
-    public boolean hasRoom() {
-        return interest.hasRoom();
+    /** Whether there is memory for another subscription of a client that has so many. */
+    public boolean hasRoom(int present) {
+        return interest.hasRoom(present);
+    }
+
+    /** How many messages subscribers were known for and didn't get. */
+    public long undelivered() {
+        return deliveries.undelivered();
     }
 
     /** Writes which server this is, for who traces a message. Before anybody comes in. */

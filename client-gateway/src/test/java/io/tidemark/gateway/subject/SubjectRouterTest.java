@@ -100,6 +100,56 @@ class SubjectRouterTest {
 
         router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 3, MESSAGE));
         assertThat(nodes.sent).hasSize(1);
+        assertThat(router.undelivered()).isEqualTo(1);
+    }
+
+    @Test
+    void whatComesForAQueueGroupThatHasEndedIsCounted() {
+        router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE));
+
+        assertThat(router.undelivered()).isEqualTo(1);
+    }
+
+    @Test
+    void anotherMemberTakesWhatLinksRefuse() {
+        behindAFullLink("n2", "q");
+        behindAFullLink("n3", "q");
+        Member here = member();
+
+        assertThat(publish()).isTrue();
+
+        assertThat(here.taken).isEqualTo(1);
+        assertThat(router.undelivered()).isZero();
+    }
+
+    @Test
+    void whatAllLinksRefuseIsNotTakenAndIsCounted() {
+        behindAFullLink("n2", "q");
+        behindAFullLink("n3", "");
+
+        assertThat(publish()).isFalse();
+
+        assertThat(router.undelivered()).isEqualTo(2);
+    }
+
+    @Test
+    void aStandInKeepsAnAnswerThatTheLinkRefuses() {
+        StandIn standIn = new StandIn(router, ACCOUNT, new HeapBudget(1 << 20).outputs());
+        standIn.listen("jobs");
+        publish();
+        behindAFullLink("n2", "");
+
+        assertThat(standIn.forward()).isFalse();
+        nodes.full.clear();
+
+        assertThat(standIn.forward()).isTrue();
+        assertThat(nodes.sent).hasSize(1);
+    }
+
+    private void behindAFullLink(String node, String queue) {
+        router.links(nodes);
+        router.remoteInterest(node, new LocalInterest(ACCOUNT, "jobs", queue), 1);
+        nodes.full.add(node);
     }
 
     @Test
@@ -151,13 +201,14 @@ class SubjectRouterTest {
     private static final class Nodes implements Links {
         private final List<Delivery> sent = new ArrayList<>();
         private final Set<String> down = new HashSet<>();
+        private final Set<String> full = new HashSet<>();
 
         @Override
         public void announce(LocalInterest changed) {}
 
         @Override
         public boolean send(String node, Delivery delivery) {
-            return !down.contains(node) && sent.add(delivery);
+            return !down.contains(node) && !full.contains(node) && sent.add(delivery);
         }
 
         @Override
