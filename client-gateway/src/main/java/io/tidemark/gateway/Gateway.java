@@ -81,7 +81,7 @@ public final class Gateway implements AutoCloseable {
             Doorway open = open(entrance);
             ports.add(open.port());
             if (ports.size() == 1) {
-                sessions.info(sessions.info().at(open.listening()));
+                sessions.changeInfo(info -> info.at(open.listening()));
             }
         }
         return ports;
@@ -101,8 +101,8 @@ public final class Gateway implements AutoCloseable {
      * @param doors what stands in the doors now, in the order of the entrances
      */
     public void reload(SessionSettings settings, List<Door> doors) {
-        sessions.info(sessions.info()
-                .with(settings.authenticator().isRequired(), settings.limits().maxPayload()));
+        sessions.changeInfo(info -> info.with(
+                settings.authenticator().isRequired(), settings.limits().maxPayload()));
         listener.apply(settings, doors);
     }
 
@@ -178,19 +178,28 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Tells clients where else they may connect; this node's own address first. Empty where there is no other. */
-    public void connectUrls(List<String> urls) {
-        ServerInfo.Cluster old = sessions.info().cluster();
-        sessions.info(sessions.info()
-                .in(new ServerInfo.Cluster(old.name(), old.domain(), urls, old.jetStream(), old.lameDuck())));
+    public void connectUrls(List<String> urls, List<String> webSocketUrls) {
+        sessions.webSocketUrls(webSocketUrls);
+        sessions.changeInfo(info -> info.in(info.cluster().withUrls(urls)));
         sessions.announceInfo();
     }
 
+    /** From here on INFO shows new clients the addresses that these entrances advertise. */
+    public void advertise(List<Entrance> entrances) {
+        for (int i = 0; i < entrances.size(); i++) {
+            Doorway shown = listener.advertise(i, entrances.get(i).listening());
+            if (i == 0) {
+                sessions.changeInfo(info -> info.at(shown.listening()));
+            }
+        }
+    }
+
     /** Accepts nobody else, says so, and closes the connections over {@code duration}, after {@code grace}. */
-    public void lameDuck(Duration grace, Duration duration, List<String> otherUrls) {
+    public void lameDuck(Duration grace, Duration duration, List<String> otherUrls, List<String> otherWebSocketUrls) {
         listener.stopAccepting();
-        ServerInfo.Cluster old = sessions.info().cluster();
-        sessions.info(
-                sessions.info().in(new ServerInfo.Cluster(old.name(), old.domain(), otherUrls, old.jetStream(), true)));
+        sessions.webSocketUrls(otherWebSocketUrls);
+        sessions.changeInfo(info -> info.in(
+                new ServerInfo.Cluster(config.clusterName(), config.domain(), otherUrls, config.jetStream(), true)));
         sessions.announceInfo();
         listener.drain(grace.toMillis(), duration.minus(grace).toMillis());
     }

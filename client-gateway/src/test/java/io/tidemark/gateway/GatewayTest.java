@@ -166,7 +166,7 @@ class GatewayTest {
         client.barrier();
         client.line();
 
-        gateway.get().connectUrls(List.of("a:1", "b:2"));
+        gateway.get().connectUrls(List.of("a:1", "b:2"), List.of());
 
         assertThat(client.line()).contains("\"connect_urls\":[\"a:1\",\"b:2\"]").doesNotContain("connect_info");
     }

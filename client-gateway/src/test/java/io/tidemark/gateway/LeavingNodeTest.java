@@ -78,7 +78,7 @@ class LeavingNodeTest {
         service.lines(2);
         RawClient after = staying.client();
 
-        leaving.get().lameDuck(Duration.ZERO, Duration.ZERO, List.of());
+        leaving.get().lameDuck(Duration.ZERO, Duration.ZERO, List.of(), List.of());
         before.rest();
         before.send("PUB ask _INBOX.c.2 0\r\n\r\n");
         assertThat(service.lines(2)).startsWith("MSG ask 1 _INBOX.c.2 ");

@@ -7,7 +7,6 @@ import io.tidemark.gateway.door.TlsException;
 import io.tidemark.gateway.publish.IngestLimits;
 import io.tidemark.gateway.route.RouteConfig;
 import io.tidemark.gateway.route.Routes;
-import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.founding.Announcement;
@@ -39,13 +38,16 @@ final class Backend implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backend.class);
 
-    private final NodeConfig config;
+    private volatile NodeConfig config;
     private final NodeFacts facts;
     private final Gateway gateway;
     private final @Nullable NodeIdentity identity;
     private final PeerId self;
     private final @Nullable Routes routes;
+    private final @Nullable Bulletins bulletins;
     private int routePort;
+    private volatile int clientPort;
+    private volatile int webSocketPort;
     private volatile NodeAddresses addresses = new NodeAddresses("", "");
     private volatile @Nullable StoreStack store;
     private volatile boolean open;
@@ -77,6 +79,14 @@ final class Backend implements AutoCloseable {
                                 NodeAddresses.isGuessed(config)),
                         self,
                         gateway.router());
+        bulletins = routes == null
+                ? null
+                : new Bulletins(
+                        self.node(),
+                        facts.serverId(),
+                        routes,
+                        gateway.sessions().accounts(),
+                        this::tellClients);
     }
 
     private static void enter(Path storeDirectory) {
@@ -98,6 +108,7 @@ final class Backend implements AutoCloseable {
 
     /** Opens the store, links to the other nodes and enters the cluster. Throws {@link StartException}. */
     void start() {
+        bulletins().ifPresent(Bulletins::start);
         Routes links = routes;
         if (links != null) {
             listen(links);
@@ -119,7 +130,7 @@ final class Backend implements AutoCloseable {
                     self, "", Announcement.Standing.MEMBER, "", "", "", found.route(), "", FEATURE_LEVEL));
         }
         if (links != null) {
-            links.watch(this::tellClients);
+
             links.start();
         }
     }
@@ -134,16 +145,26 @@ final class Backend implements AutoCloseable {
         return store().map(StoreStack::missing).orElse("");
     }
 
-    /** Clients are let in at this port: the other nodes may tell theirs. */
-    void opened(int clientPort) {
+    /** Clients are let in at these ports, 0 for none: the other nodes may tell theirs. */
+    void opened(int plain, int webSocket) {
+        clientPort = plain;
+        webSocketPort = webSocket;
         open = true;
-        if (routes != null) {
+        advertise();
+    }
+
+    private void advertise() {
+        if (routes != null && bulletins != null) {
             routes.clientsAt(addresses.clients(config, clientPort));
+            bulletins.webSocketAt(NodeAddresses.webSocket(config, webSocketPort));
+            tellClients();
         }
     }
 
-    /** From here on there are these accounts and routes. */
+    /** From here on there are these accounts, routes and advertised addresses. */
     void reload(NodeConfig next) {
+        config = next;
+        advertise();
         store().ifPresent(stack -> stack.accounts().update(next.authorization()));
         NodeConfig.Cluster cluster = next.cluster();
         if (routes != null && cluster != null) {
@@ -180,6 +201,10 @@ final class Backend implements AutoCloseable {
         return Optional.ofNullable(routes);
     }
 
+    Optional<Bulletins> bulletins() {
+        return Optional.ofNullable(bulletins);
+    }
+
     Optional<RatisHost> host() {
         return store().map(StoreStack::host);
     }
@@ -197,12 +222,22 @@ final class Backend implements AutoCloseable {
 
     /** The other nodes' client addresses, host:port. */
     List<String> otherClientUrls() {
+        return routes != null && tellsOfOthers() ? routes.clientAddresses() : List.of();
+    }
+
+    /** The other nodes' addresses for WebSocket clients, host:port. */
+    List<String> otherWebSocketUrls() {
+        return bulletins != null && tellsOfOthers() ? bulletins.webSocketUrls() : List.of();
+    }
+
+    private boolean tellsOfOthers() {
         NodeConfig.Cluster cluster = config.cluster();
-        return routes == null || cluster == null || !cluster.advertiseClients() ? List.of() : routes.clientAddresses();
+        return cluster != null && cluster.advertiseClients();
     }
 
     /** Ends this node's services gently, while its clients can still hear of it. */
     void leave() {
+        bulletins().ifPresent(Bulletins::leave);
         store().ifPresent(StoreStack::leave);
     }
 
@@ -241,16 +276,23 @@ final class Backend implements AutoCloseable {
 
     /** Any thread. */
     private synchronized void tellClients() {
-        ServerInfo info = gateway.sessions().info();
-        List<String> others = otherClientUrls();
-        List<String> urls = new ArrayList<>();
+        List<String> told = gateway.sessions().info().cluster().connectUrls();
+        List<String> toldWebSockets = gateway.sessions().webSocketUrls();
+        List<String> urls = urls(addresses.clients(config, clientPort), otherClientUrls(), told);
+        String own = NodeAddresses.onHostOf(addresses.route(), NodeAddresses.webSocket(config, webSocketPort));
+        List<String> webSockets = urls(own, otherWebSocketUrls(), toldWebSockets);
+        if (!urls.equals(told) || !webSockets.equals(toldWebSockets)) {
+            gateway.connectUrls(urls, webSockets);
+        }
+    }
+
+    private List<String> urls(String own, List<String> others, List<String> told) {
+        List<String> urls = new ArrayList<>(others);
+        boolean letsIn = !own.isEmpty() && !gateway.sessions().info().cluster().lameDuck();
         // Clients take an empty list for "no change": the last node names itself.
-        if (!others.isEmpty() || !info.cluster().connectUrls().isEmpty()) {
-            urls.add(addresses.clients(config, info.listening().port()));
-            urls.addAll(others);
+        if (letsIn && tellsOfOthers() && (!others.isEmpty() || !told.isEmpty())) {
+            urls.add(0, own);
         }
-        if (!urls.equals(info.cluster().connectUrls())) {
-            gateway.connectUrls(urls);
-        }
+        return urls;
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.gateway.door.TlsSettings;
 import io.tidemark.gateway.session.SessionLimits;
 import io.tidemark.gateway.session.SessionSettings;
 import io.tidemark.gateway.wire.ServerInfo;
+import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.stream.model.ApiLevel;
 import java.util.ArrayList;
@@ -81,7 +82,14 @@ final class GatewaySettings {
                     new Door(leafs.host(), leafs.port(), tls(leafNodes.tls()), false, null, true),
                     leafNodes.advertise()));
         }
+        entrances.forEach(entrance -> checkPort(entrance.advertise()));
         return entrances;
+    }
+
+    private static void checkPort(String advertise) {
+        if (advertise.contains(":") && !advertise.matches(".*:-?[0-9]{1,5}")) {
+            throw new ConfigException("the advertised address \"" + advertise + "\" has no valid port");
+        }
     }
 
     static @Nullable Tls tls(@Nullable TlsSettings settings) {

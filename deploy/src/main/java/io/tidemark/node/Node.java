@@ -4,7 +4,6 @@ import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.GatewayConfig;
 import io.tidemark.gateway.GatewayConfig.Entrance;
 import io.tidemark.gateway.door.ClosedDoorException;
-import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.door.Tls;
 import io.tidemark.gateway.door.TlsException;
 import io.tidemark.node.config.ConfigException;
@@ -124,8 +123,9 @@ final class Node implements AutoCloseable {
         }
         List<Integer> ports = listen();
         clientPort = ports.get(0);
+        webSocketPort = config.webSocket() == null ? 0 : ports.get(1);
         if (backend != null) {
-            backend.opened(clientPort);
+            backend.opened(clientPort, webSocketPort);
         }
         announceDoors(ports);
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
@@ -150,6 +150,10 @@ final class Node implements AutoCloseable {
         return clientPort;
     }
 
+    int webSocketPort() {
+        return webSocketPort;
+    }
+
     @Nullable
     Backend backend() {
         return backend;
@@ -166,7 +170,8 @@ final class Node implements AutoCloseable {
         gateway.lameDuck(
                 config.limits().lameDuckGrace(),
                 config.limits().lameDuckDuration(),
-                behind == null ? List.of() : behind.otherClientUrls());
+                behind == null ? List.of() : behind.otherClientUrls(),
+                behind == null ? List.of() : behind.otherWebSocketUrls());
         while (gateway.sessions().count() > 0) {
             java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
         }
@@ -192,7 +197,7 @@ final class Node implements AutoCloseable {
     /** Applies all of the configuration. Throws {@link ConfigException} where that needs a restart: then nothing has changed. */
     private synchronized void apply(NodeConfig next) {
         List<String> changes = Reload.changes(config, next);
-        List<Door> doors;
+        List<Entrance> entrances;
         Tls monitorTls;
         try {
             NodeConfig.Cluster cluster = next.cluster();
@@ -200,7 +205,7 @@ final class Node implements AutoCloseable {
                 // Links read renewed files by themselves; a reload tells whether they can be used.
                 Tls.betweenNodes(cluster.tls());
             }
-            doors = GatewaySettings.entrances(next).stream().map(Entrance::door).toList();
+            entrances = GatewaySettings.entrances(next);
             monitorTls = next.encryption().monitor()
                     ? GatewaySettings.tls(next.encryption().tls())
                     : null;
@@ -209,7 +214,10 @@ final class Node implements AutoCloseable {
         }
         Logs.configure(next.logging());
         access.reload(next, gateway);
-        gateway.reload(GatewaySettings.sessions(next, access), doors);
+        gateway.reload(
+                GatewaySettings.sessions(next, access),
+                entrances.stream().map(Entrance::door).toList());
+        gateway.advertise(entrances);
         if (backend != null) {
             backend.reload(next);
         }
@@ -309,7 +317,7 @@ final class Node implements AutoCloseable {
     private void announceDoors(List<Integer> ports) {
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket != null) {
-            webSocketPort = ports.get(1);
+
             if (webSocket.tls() == null) {
                 LOG.warn("Websocket not configured with TLS. DO NOT USE IN PRODUCTION!");
             }

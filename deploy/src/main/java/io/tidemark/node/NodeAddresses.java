@@ -45,6 +45,21 @@ record NodeAddresses(String host, String route) {
         return (isAny(listening) ? host : listening) + ":" + port;
     }
 
+    /** host:port for WebSocket clients, or :port where they are let in on every interface; empty where they aren't. */
+    static String webSocket(NodeConfig config, int port) {
+        NodeConfig.WebSocket webSocket = config.webSocket();
+        if (webSocket == null || port <= 0) {
+            return "";
+        }
+        String given = webSocket.advertise().isEmpty() ? webSocket.listen().host() : webSocket.advertise();
+        return webSocket.advertise().matches(PORT) ? given : (isAny(given) ? "" : given) + ":" + port;
+    }
+
+    /** Completes an address that is only :port by the host of another one. */
+    static String onHostOf(String other, String address) {
+        return address.lastIndexOf(':') == 0 ? other.replaceFirst(":[0-9]+$", "") + address : address;
+    }
+
     private static String host(NodeConfig config, NodeConfig.@Nullable Cluster cluster) {
         if (cluster != null && !cluster.advertise().isEmpty()) {
             return cluster.advertise().replaceFirst(":[0-9]+$", "");

@@ -103,6 +103,7 @@ final class NodePage {
                 .flagIfAny("tls_required", tls != null && !encryption.allowPlain())
                 .flagIfAny("tls_verify", tls != null && tls.verify())
                 .textsIfAny("connect_urls", info.cluster().connectUrls())
+                .textsIfAny("ws_connect_urls", gateway.sessions().webSocketUrls())
                 .text("http_host", listen == null ? "" : listen.host())
                 .number("http_port", encryption.monitor() ? 0 : httpPort)
                 .text("http_base_path", config.get().monitorBasePath())

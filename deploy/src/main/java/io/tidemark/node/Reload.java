@@ -50,14 +50,14 @@ final class Reload {
         fixed("HTTPPort", NodeConfig::monitor);
         fixed("HTTPBasePath", NodeConfig::monitorBasePath);
         fixed("HTTPSPort", config -> config.encryption().monitor());
-        fixed("ClientAdvertise", NodeConfig::clientAdvertise);
+
         fixed("Websocket", Reload::webSocketListener);
         fixed("LeafNode", Reload::leafNodeListener);
         fixed("LeafNodeRemotes", Reload::hubs);
         fixed("LeafNodeRemotes.TLS", Reload::hubFiles);
         fixed("SystemAccount", config -> config.authorization().systemAccount());
         fixed("TrustedOperators", Reload::trust);
-        fixed("Cluster", Reload::clusterWithoutRoutes);
+        fixed("Cluster", Reload::fixedOfCluster);
         fixed("JetStream", NodeConfig::jetStream);
     }
 
@@ -67,7 +67,7 @@ final class Reload {
         return all == null ? null : new NodeConfig.Operators(all.tokens(), all.resolver(), Map.of(), Set.of(), "");
     }
 
-    private static NodeConfig.@Nullable Cluster clusterWithoutRoutes(NodeConfig config) {
+    private static NodeConfig.@Nullable Cluster fixedOfCluster(NodeConfig config) {
         NodeConfig.Cluster all = config.cluster();
         return all == null
                 ? null
@@ -78,7 +78,7 @@ final class Reload {
                         List.of(),
                         all.raftPort(),
                         all.founders(),
-                        all.advertiseClients(),
+                        true,
                         all.credentials().stream().distinct().toList(),
                         all.tls());
     }
@@ -155,6 +155,10 @@ final class Reload {
                 "cluster routes",
                 config ->
                         config.cluster() == null ? List.of() : config.cluster().routes());
+        changed("client_advertise", NodeConfig::clientAdvertise);
+        changed(
+                "cluster no_advertise",
+                config -> config.cluster() != null && !config.cluster().advertiseClients());
         changes.add("authorization users");
         changes.add("accounts");
         if (next.encryption().tls() != null || present.encryption().tls() != null) {

@@ -15,7 +15,9 @@ public interface RouteService {
         /** Answered with nothing, once all that came before is known. */
         HEARD(4),
         /** How much the asked node's replicas of an account's streams hold. */
-        HELD(5);
+        HELD(5),
+        /** Two nodes tell each other about themselves and their clients. */
+        BULLETIN(6);
 
         private final int code;
 

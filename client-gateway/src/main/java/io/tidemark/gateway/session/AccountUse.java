@@ -4,13 +4,36 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** What an account's connections to this node use together. Any thread. */
 final class AccountUse {
-    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicInteger here = new AtomicInteger();
+    private final Runnable onChange;
+    private volatile boolean isLimited;
+
+    /** {@code onChange} is called when {@link #limitedConnections} may have changed. */
+    AccountUse(Runnable onChange) {
+        this.onChange = onChange;
+    }
 
     void connections(int more) {
-        connections.addAndGet(more);
+        here.addAndGet(more);
+        if (isLimited) {
+            onChange.run();
+        }
     }
 
     int connections() {
-        return connections.get();
+        return here.get();
+    }
+
+    /** Sets whether the account has a {@code max_connections}. */
+    void limited(boolean hasLimit) {
+        if (isLimited != hasLimit) {
+            isLimited = hasLimit;
+            onChange.run();
+        }
+    }
+
+    /** The connections that other nodes have to know of: none where the account has no limit. */
+    int limitedConnections() {
+        return isLimited ? here.get() : 0;
     }
 }

@@ -61,7 +61,7 @@ final class Admission {
 
     /** What INFO says to this client. */
     ServerInfo info() {
-        ServerInfo info = doorway.info(setup.sessions().info(), nonce);
+        ServerInfo info = doorway.info(setup.sessions(), nonce);
         return info.with(users().isRequired(), info.maxPayload());
     }
 

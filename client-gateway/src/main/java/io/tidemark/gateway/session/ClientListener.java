@@ -169,16 +169,16 @@ public final class ClientListener implements AutoCloseable {
                 .syncUninterruptibly()
                 .channel();
         int port = ((InetSocketAddress) open.localAddress()).getPort();
-        Doorway result = new Doorway(
-                door,
-                port,
-                new ServerInfo.Listening(
-                        advertise.host().isEmpty() ? door.host() : advertise.host(),
-                        advertise.port() == 0 ? port : advertise.port()));
+        Doorway result = new Doorway(door, port, advertise).shownAt(advertise);
         doorway.set(result);
         doorways.add(doorway);
         accepting.add(open);
         return result;
+    }
+
+    /** Changes the address that INFO shows for a door; doors are numbered as they were opened, from 0. */
+    public Doorway advertise(int door, ServerInfo.Listening address) {
+        return doorways.get(door).updateAndGet(doorway -> doorway.shownAt(address));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.tidemark.gateway.session;
 
-import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
@@ -8,9 +7,22 @@ import java.util.List;
 /** A door that is open at {@code port}; {@code listening} is where INFO says that it is. */
 public record Doorway(Door door, int port, ServerInfo.Listening listening) {
     /** What INFO says to a client that came in here. */
-    ServerInfo info(ServerInfo common, String nonce) {
-        ServerInfo here = common.through(listening, door.transport(), nonce);
-        // The other addresses are those of the other nodes' plain doors.
-        return door.type() != ConnectionType.STANDARD ? here.in(common.cluster().withUrls(List.of())) : here;
+    ServerInfo info(Sessions sessions, String nonce) {
+        ServerInfo here = sessions.info().through(listening, door.transport(), nonce);
+        return switch (door.type()) {
+            case STANDARD -> here;
+            case WEBSOCKET -> here.in(here.cluster().withUrls(sessions.webSocketUrls()));
+            case LEAFNODE -> here.in(here.cluster().withUrls(List.of()));
+        };
+    }
+
+    /** The same door, which INFO shows at this address; an empty host and port 0 stand for the door's own. */
+    Doorway shownAt(ServerInfo.Listening advertise) {
+        return new Doorway(
+                door,
+                port,
+                new ServerInfo.Listening(
+                        advertise.host().isEmpty() ? door.host() : advertise.host(),
+                        advertise.port() == 0 ? port : advertise.port()));
     }
 }

@@ -77,7 +77,8 @@ final class KnownClient {
                 .account(known.account())
                 .map(Account::limits)
                 .orElse(ClientLimits.NONE);
-        AccountUse entered = setup.sessions().use(known.account());
+        AccountUse entered = setup.sessions().accounts().use(known.account());
+        entered.limited(account.maxConnections() >= 0);
         if (entered != use) {
             leaveAccount();
             use = entered;
@@ -96,7 +97,9 @@ final class KnownClient {
 
     /** True where the account has more connections than it may. On the event loop. */
     boolean isOneTooMany() {
-        return account.maxConnections() >= 0 && use != null && use.connections() > account.maxConnections();
+        return account.maxConnections() >= 0
+                && use != null
+                && setup.sessions().accounts().inCluster(account()) > account.maxConnections();
     }
 
     /** False where it may not subscribe to anything beside the {@code present} subscriptions. On the event loop. */

@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ public final class Sessions {
     /** Sessions that have ended, and whose output is still being written. */
     private final Set<ClientSession> draining = ConcurrentHashMap.newKeySet();
 
-    private final Map<String, AccountUse> byAccount = new ConcurrentHashMap<>();
+    private final AccountConnections byAccount = new AccountConnections();
     private final Deque<SessionInfo> closed = new ArrayDeque<>();
     private final AtomicLong lastId = new AtomicLong();
     private final LongAdder closedMessagesIn = new LongAdder();
@@ -43,6 +44,7 @@ public final class Sessions {
     private final LongAdder slowConsumers = new LongAdder();
     private final LongAdder staleConnections = new LongAdder();
     private volatile ServerInfo info;
+    private volatile List<String> webSocketUrls = List.of();
 
     /** {@code info} is what INFO says to everybody. */
     public Sessions(ServerInfo info) {
@@ -54,9 +56,18 @@ public final class Sessions {
         return info;
     }
 
-    /** From here on INFO says this. */
-    public void info(ServerInfo changed) {
-        info = changed;
+    /** Changes what INFO says from here on. */
+    public synchronized void changeInfo(UnaryOperator<ServerInfo> change) {
+        info = change.apply(info());
+    }
+
+    /** The addresses that INFO names to WebSocket clients. */
+    public List<String> webSocketUrls() {
+        return webSocketUrls;
+    }
+
+    public void webSocketUrls(List<String> urls) {
+        webSocketUrls = List.copyOf(urls);
     }
 
     /** Tells the clients that can hear it what INFO says now. */
@@ -64,9 +75,9 @@ public final class Sessions {
         open.values().forEach(ClientSession::announceInfo);
     }
 
-    /** What the account's connections use. */
-    AccountUse use(String account) {
-        return byAccount.computeIfAbsent(account, name -> new AccountUse());
+    /** The connections by account. */
+    public AccountConnections accounts() {
+        return byAccount;
     }
 
     long nextId() {

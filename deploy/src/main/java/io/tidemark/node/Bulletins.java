@@ -1,0 +1,130 @@
+package io.tidemark.node;
+
+import io.tidemark.gateway.route.RouteService;
+import io.tidemark.gateway.route.Routes;
+import io.tidemark.gateway.session.AccountConnections;
+import io.tidemark.meta.founding.Announcement;
+import io.tidemark.storage.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the newest {@link Bulletin} of each linked node. A node sends its own whenever that or its links change, and gets the
+ * others' as answers. Any thread.
+ */
+final class Bulletins {
+    private static final Logger LOG = LoggerFactory.getLogger(Bulletins.class);
+
+    /** Changes within this time leave as one bulletin. */
+    private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+    private static final Duration ANSWERED_WITHIN = Duration.ofMinutes(1);
+
+    private final String node;
+    private final String serverId;
+    private final Routes routes;
+    private final AccountConnections connections;
+    private final Runnable onChange;
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    private final Map<String, Bulletin> others = new ConcurrentHashMap<>();
+    private volatile String webSocket = "";
+    private volatile boolean isLeaving;
+    private long lastNumber;
+
+    /** {@code onChange} is called when the links or the other nodes' bulletins have changed. */
+    Bulletins(String node, String serverId, Routes routes, AccountConnections connections, Runnable onChange) {
+        this.node = node;
+        this.serverId = serverId;
+        this.routes = routes;
+        this.connections = connections;
+        this.onChange = onChange;
+    }
+
+    /** Call it before the routes listen. */
+    void start() {
+        routes.serve(RouteService.Kind.BULLETIN, theirs -> {
+            take(List.of(theirs));
+            return CompletableFuture.completedFuture(own());
+        });
+        routes.watch(() -> {
+            take(List.of());
+            sendSoon();
+        });
+        connections.watch(this::sendSoon);
+    }
+
+    /** Sets this node's {@link Bulletin#webSocket}. */
+    void webSocketAt(String address) {
+        webSocket = address;
+        sendSoon();
+    }
+
+    /** This node's clients count no more at the other nodes, which they are about to move to. */
+    void leave() {
+        isLeaving = true;
+        send();
+    }
+
+    /** Empty where the node has sent no bulletin yet. */
+    Optional<String> serverId(String other) {
+        return Optional.ofNullable(others.get(other)).map(Bulletin::serverId);
+    }
+
+    /** host:port of the other nodes' WebSocket listeners. */
+    List<String> webSocketUrls() {
+        List<String> urls = new ArrayList<>();
+        for (Announcement other : routes.present()) {
+            Bulletin said = others.get(other.id().node());
+            if (said != null && !said.webSocket().isEmpty()) {
+                urls.add(NodeAddresses.onHostOf(other.routeAddress(), said.webSocket()));
+            }
+        }
+        return urls;
+    }
+
+    private synchronized Bytes own() {
+        return new Bulletin(node, serverId, ++lastNumber, webSocket, isLeaving ? Map.of() : connections.limitedHere())
+                .encode();
+    }
+
+    private void sendSoon() {
+        if (!isLeaving && isDue.compareAndSet(false, true)) {
+            SOON.execute(this::send);
+        }
+    }
+
+    private void send() {
+        isDue.set(false);
+        routes.askAll(RouteService.Kind.BULLETIN, own(), ANSWERED_WITHIN)
+                .thenAccept(this::take)
+                .exceptionally(failure -> {
+                    LOG.error("can't take the other nodes' bulletins", failure);
+                    return null;
+                });
+    }
+
+    /** Notes these bulletins, and forgets those of nodes without a link. */
+    private void take(List<Bytes> arrived) {
+        synchronized (this) {
+            arrived.stream().map(Bulletin::decode).forEach(one -> others.merge(one.node(), one, Bulletin::orNewer));
+            others.keySet().retainAll(routes.connected());
+            Map<String, Long> sums = new HashMap<>();
+            others.values()
+                    .forEach(one ->
+                            one.connections().forEach((account, count) -> sums.merge(account, count, Long::sum)));
+            connections.elsewhere(sums);
+        }
+        onChange.run();
+    }
+}
