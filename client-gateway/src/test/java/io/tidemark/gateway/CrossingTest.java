@@ -108,8 +108,8 @@ class CrossingTest {
     /** Each account that an operator has signed brings its own, and a reload the configuration's. */
     @Test
     void waysOfOneOwnerStayWhenAnothersChange() throws IOException {
-        SubjectMappings mappings = new SubjectMappings(List.of(
-                new Mapping("old", List.of(new Destination(Crossing.mapper("old", "x"), 100)))));
+        SubjectMappings mappings =
+                new SubjectMappings(List.of(new Mapping("old", List.of(Destination.of("old", "x", 100)))));
         AccountWays ofA = new AccountWays(
                 List.of(new Way("A", "x", new Crossing("B", Crossing.mapper("x", "x"), null))), Map.of("A", mappings));
         gateway.get().router().ways("A", ofA);
@@ -126,11 +126,8 @@ class CrossingTest {
 
     @Test
     void subjectsMayGetOtherNamesByWeight() throws IOException {
-        SubjectMappings mappings = new SubjectMappings(List.of(new Mapping(
-                "v.*",
-                List.of(
-                        new Destination(Crossing.mapper("v.*", "new.*"), 20),
-                        new Destination(Crossing.mapper("v.*", "old.*"), 30)))));
+        SubjectMappings mappings = new SubjectMappings(List.of(
+                new Mapping("v.*", List.of(Destination.of("v.*", "new.*", 20), Destination.of("v.*", "old.*", 30)))));
         gateway.get().router().ways(new AccountWays(List.of(), Map.of("A", mappings)));
         a.send("SUB new.* 1\r\nSUB old.* 2\r\nSUB v.* 3\r\n" + "PUB v.x 0\r\n\r\n".repeat(2000));
 

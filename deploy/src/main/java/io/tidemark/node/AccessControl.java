@@ -11,6 +11,7 @@ import io.tidemark.gateway.access.CalloutUsers;
 import io.tidemark.gateway.access.ConfiguredUsers;
 import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.PasswordChecks;
+import io.tidemark.gateway.access.SignedAccounts;
 import io.tidemark.gateway.access.SignedUsers;
 import io.tidemark.gateway.access.SignedUsers.Admittance;
 import io.tidemark.gateway.access.UsersByDoor;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,11 @@ final class AccessControl {
 
     private static long now() {
         return TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+    }
+
+    /** Empty without an operator. */
+    Optional<SignedAccounts> signedAccounts() {
+        return Optional.ofNullable(resolver).map(AccountResolver::accounts);
     }
 
     /** What an authenticator is made of. */

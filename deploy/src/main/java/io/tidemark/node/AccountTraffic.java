@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.gateway.session.LeafInfo;
 import io.tidemark.gateway.session.SessionInfo;
 import io.tidemark.gateway.session.SessionInfo.Traffic;
 import io.tidemark.gateway.session.Sessions;
@@ -26,13 +27,14 @@ final class AccountTraffic {
     }
 
     /** One account's; the connections and subscriptions are the open ones. */
-    record Use(int connections, int subscriptions, Traffic traffic, long slowConsumers) {
-        static final Use NONE = new Use(0, 0, new Traffic(0, 0, 0, 0, 0), 0);
+    record Use(int connections, int leafs, int subscriptions, Traffic traffic, long slowConsumers) {
+        static final Use NONE = new Use(0, 0, 0, new Traffic(0, 0, 0, 0, 0), 0);
 
         private Use plus(Use other) {
             Traffic more = other.traffic;
             return new Use(
                     connections + other.connections,
+                    leafs + other.leafs,
                     subscriptions + other.subscriptions,
                     new Traffic(
                             traffic.messagesIn() + more.messagesIn(),
@@ -47,7 +49,7 @@ final class AccountTraffic {
     /** A connection has closed. */
     void ended(SessionInfo closed) {
         int slow = closed.reason().startsWith("Slow Consumer") ? 1 : 0;
-        ended.merge(closed.account(), new Use(0, 0, closed.traffic(), slow), Use::plus);
+        ended.merge(closed.account(), new Use(0, 0, 0, closed.traffic(), slow), Use::plus);
     }
 
     /** Now: all accounts that clients are or were in. */
@@ -55,7 +57,11 @@ final class AccountTraffic {
         Map<String, Use> all = new TreeMap<>(ended);
         Collection<SessionInfo> open = sessions.open();
         for (SessionInfo session : open) {
-            all.merge(session.account(), new Use(1, session.subscriptions().count(), session.traffic(), 0), Use::plus);
+            all.merge(
+                    session.account(), new Use(1, 0, session.subscriptions().count(), session.traffic(), 0), Use::plus);
+        }
+        for (LeafInfo leaf : sessions.leafs()) {
+            all.merge(leaf.session().account(), new Use(0, 1, 0, Use.NONE.traffic(), 0), Use::plus);
         }
         return all;
     }

@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.route.RouteTraffic;
+import io.tidemark.gateway.route.Routes;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.node.config.NodeConfig;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class ClusterPages {
                     int colon = address.lastIndexOf(':');
                     String name = neighbour.id().node();
                     route.number("rid", neighbours.indexOf(neighbour) + 1)
-                            .text("remote_id", NodeFacts.hash(name))
+                            .text("remote_id", serverId(name))
                             .text("remote_name", name)
                             .flag("did_solicit", true)
                             .flag("is_configured", isConfigured(address))
@@ -71,6 +72,21 @@ final class ClusterPages {
                             .number("port", colon < 0 ? 0 : Integer.parseInt(address.substring(colon + 1)));
                     traffic(neighbour).ifPresent(traffic -> write(route, traffic));
                 });
+    }
+
+    /** The hash of its name stands for a node that hasn't told its id. */
+    private String serverId(String node) {
+        return Optional.ofNullable(backend.get())
+                .flatMap(Backend::bulletins)
+                .flatMap(bulletins -> bulletins.serverId(node))
+                .orElseGet(() -> NodeFacts.hash(node));
+    }
+
+    RouteTraffic.Totals totals() {
+        return Optional.ofNullable(backend.get())
+                .flatMap(Backend::routes)
+                .map(Routes::totals)
+                .orElse(RouteTraffic.Totals.NONE);
     }
 
     private Optional<RouteTraffic> traffic(Announcement neighbour) {

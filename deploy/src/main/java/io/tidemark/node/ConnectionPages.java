@@ -4,20 +4,25 @@ import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.session.SessionInfo;
 import io.tidemark.gateway.session.SessionInfo.SubscriptionInfo;
+import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.node.Monitoring.BadQueryException;
 import io.tidemark.node.Monitoring.Query;
 import io.tidemark.stream.model.Subject;
-import io.tidemark.stream.model.SubjectFilter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Clients and their subscriptions: {@code /connz} and {@code /subsz}. */
 final class ConnectionPages {
@@ -38,7 +43,7 @@ final class ConnectionPages {
         all.removeIf(session -> cid != 0 && session.id() != cid
                 || !account.isEmpty() && !session.account().equals(account)
                 || !user.isEmpty() && !session.user().equals(user));
-        all.removeIf(listensTo(query.text("filter_subject"), account).negate());
+        all.removeIf(listensTo(query.text("filter_subject"), account, all).negate());
         all.sort(order(query.text("sort"), state));
         List<SessionInfo> shown =
                 all.stream().skip(query.offset()).limit(query.limit()).toList();
@@ -51,7 +56,7 @@ final class ConnectionPages {
                 .objects("connections", shown, (row, session) -> connection(row, session, query));
     }
 
-    private static Predicate<SessionInfo> listensTo(String filter, String account) {
+    private Predicate<SessionInfo> listensTo(String filter, String account, List<SessionInfo> sessions) {
         if (filter.isEmpty() || filter.equals(">")) {
             return session -> true;
         }
@@ -62,8 +67,23 @@ final class ConnectionPages {
             return session -> false;
         }
         Subject wanted = new Subject(filter);
-        return session -> session.subscriptions().stream()
-                .anyMatch(subscription -> wanted.overlaps(new Subject(subscription.subject())));
+        Set<Long> open = overlapping(filter, sessions).keySet();
+        return session -> session.stoppedAtMillis() == 0
+                ? open.contains(session.id())
+                : session.subscriptions().stream()
+                        .anyMatch(subscription -> wanted.overlaps(new Subject(subscription.subject())));
+    }
+
+    /** By connection id: the subscriptions that overlap the pattern, in the accounts of these sessions. */
+    private Map<Long, List<Subscription>> overlapping(String pattern, List<SessionInfo> sessions) {
+        Map<Long, List<Subscription>> found = new HashMap<>();
+        Consumer<Subscription> note =
+                one -> found.computeIfAbsent(one.receiver().connection().id(), id -> new ArrayList<>())
+                        .add(one);
+        for (String account : sessions.stream().map(SessionInfo::account).collect(Collectors.toSet())) {
+            gateway.router().eachSubscription(account, pattern, note);
+        }
+        return found;
     }
 
     private List<SessionInfo> inState(String state, Query query) {
@@ -84,24 +104,28 @@ final class ConnectionPages {
     }
 
     private static Comparator<SessionInfo> order(String sort, String state) {
+        long now = System.currentTimeMillis();
         return switch (sort) {
             case "", "cid" -> Comparator.comparingLong(SessionInfo::id);
             case "start" -> Comparator.comparingLong(SessionInfo::startedAtMillis);
-            case "uptime" -> mostFirst(SessionInfo::startedAtMillis);
+            case "uptime" ->
+                Comparator.comparingLong(session ->
+                        (session.stoppedAtMillis() == 0 ? now : session.stoppedAtMillis()) - session.startedAtMillis());
             case "subs" -> mostFirst(session -> session.subscriptions().count());
             case "pending" -> mostFirst(SessionInfo::pendingBytes);
             case "msgs_to" -> mostFirst(session -> session.traffic().messagesOut());
             case "msgs_from" -> mostFirst(session -> session.traffic().messagesIn());
             case "bytes_to" -> mostFirst(session -> session.traffic().bytesOut());
             case "bytes_from" -> mostFirst(session -> session.traffic().bytesIn());
-            case "last", "idle" -> mostFirst(SessionInfo::lastActivityAtMillis);
+            case "idle" -> Comparator.comparingLong(SessionInfo::lastActivityAtMillis);
+            case "last" -> mostFirst(SessionInfo::lastActivityAtMillis);
             case "rtt" -> mostFirst(SessionInfo::rttNanos);
             case "stop", "reason" -> {
                 if (!state.equals("closed") && !state.equals("1")) {
                     throw new BadQueryException("sort by " + sort + " only valid on closed connections");
                 }
                 yield sort.equals("stop")
-                        ? Comparator.comparingLong(SessionInfo::stoppedAtMillis)
+                        ? mostFirst(SessionInfo::stoppedAtMillis)
                         : Comparator.comparing(SessionInfo::reason);
             }
             default -> throw new BadQueryException("invalid sorting option: " + sort);
@@ -184,8 +208,9 @@ final class ConnectionPages {
                 .filter(session -> account.isEmpty() || session.account().equals(account))
                 .sorted(Comparator.comparingLong(SessionInfo::id))
                 .toList();
+        Map<Long, List<Subscription>> tested = test.isEmpty() ? null : overlapping(test, sessions);
         long total = isListed || !account.isEmpty()
-                ? sessions.stream().mapToLong(session -> count(session, test)).sum()
+                ? sessions.stream().mapToLong(session -> count(session, tested)).sum()
                 : 0;
         json.text("server_id", facts.serverId())
                 .text("now", Instant.now().toString())
@@ -207,7 +232,7 @@ final class ConnectionPages {
                     "subscriptions_list",
                     sessions.stream()
                             .flatMap(session ->
-                                    matching(session, test).map(subscription -> Map.entry(session, subscription)))
+                                    matching(session, tested).map(subscription -> Map.entry(session, subscription)))
                             .skip(query.offset())
                             .limit(query.limit())
                             .toList(),
@@ -219,16 +244,18 @@ final class ConnectionPages {
         }
     }
 
-    private static long count(SessionInfo session, String test) {
-        return test.isEmpty()
+    /** {@code tested} is null where all subscriptions are meant. */
+    private static long count(SessionInfo session, @Nullable Map<Long, List<Subscription>> tested) {
+        return tested == null
                 ? session.subscriptions().count()
-                : matching(session, test).count();
+                : matching(session, tested).count();
     }
 
-    private static Stream<SubscriptionInfo> matching(SessionInfo session, String test) {
-        return session.subscriptions().stream()
-                .filter(subscription -> test.isEmpty()
-                        || SubjectFilter.of(subscription.subject()).matches(test));
+    private static Stream<SubscriptionInfo> matching(
+            SessionInfo session, @Nullable Map<Long, List<Subscription>> tested) {
+        return tested == null
+                ? session.subscriptions().stream()
+                : tested.getOrDefault(session.id(), List.of()).stream().map(SubscriptionInfo::of);
     }
 
     private static String time(long epochMillis) {

@@ -30,7 +30,7 @@ final class DoorPages {
             json.text("host", listen.host())
                     .number("port", listen.port())
                     .number("auth_timeout", seconds(timeToConnect(config, tls)))
-                    .number("tls_timeout", seconds(tls == null ? TLS_TIMEOUT : tls.timeout()))
+                    .number("tls_timeout", tlsTimeout(tls))
                     .flagIfAny("tls_required", tls != null)
                     .flagIfAny("tls_verify", tls != null && tls.verify());
         }
@@ -85,5 +85,10 @@ final class DoorPages {
 
     private static double seconds(Duration time) {
         return time.toNanos() / NANOS;
+    }
+
+    /** The seconds that a handshake may take. */
+    static double tlsTimeout(@Nullable TlsSettings tls) {
+        return seconds(tls == null ? TLS_TIMEOUT : tls.timeout());
     }
 }

@@ -54,11 +54,11 @@ final class JetStreamPages {
     /** How nats-server shows that an account has no reservation. */
     private static final long NO_RESERVATION = -1;
 
-    private final NodeConfig config;
+    private final Supplier<NodeConfig> config;
     private final NodeFacts facts;
     private final Supplier<@Nullable Backend> backend;
 
-    JetStreamPages(NodeConfig config, NodeFacts facts, Supplier<@Nullable Backend> backend) {
+    JetStreamPages(Supplier<NodeConfig> config, NodeFacts facts, Supplier<@Nullable Backend> backend) {
         this.config = config;
         this.facts = facts;
         this.backend = backend;
@@ -104,14 +104,14 @@ final class JetStreamPages {
 
     /** {@code jetstream} of {@code /varz}. */
     void varz(Json json) {
-        if (!config.jetStream().enabled()) {
+        if (!config.get().jetStream().enabled()) {
             return;
         }
         json.object("config", this::storeConfig);
         json.object("stats", stats -> storeStats(stats, hosted()));
         json.object("limits", JetStreamPages::limits);
         meta().ifPresent(meta -> {
-            if (config.cluster() != null) {
+            if (config.get().cluster() != null) {
                 json.object("meta", group -> metaCluster(group, meta));
             }
         });
@@ -120,10 +120,10 @@ final class JetStreamPages {
     private void storeConfig(Json json) {
         json.number("max_memory", facts.maxMemory())
                 .number("max_storage", facts.maxStorage())
-                .text("store_dir", config.jetStream().storeDirectory().toString())
+                .text("store_dir", config.get().jetStream().storeDirectory().toString())
                 .number("sync_interval", 0)
                 .flag("sync_always", true)
-                .flagIfAny("strict", config.jetStream().strict());
+                .flagIfAny("strict", config.get().jetStream().strict());
     }
 
     private static void limits(Json json) {
@@ -179,7 +179,7 @@ final class JetStreamPages {
 
     private void metaCluster(Json json, MetaGroup meta) {
         PeerId leader = meta.leader();
-        NodeConfig.Cluster cluster = config.cluster();
+        NodeConfig.Cluster cluster = config.get().cluster();
         MetaImage image = meta.image();
         json.text("name", cluster == null ? "" : cluster.name())
                 .textIfAny("leader", leader == null ? "" : leader.node())
@@ -209,8 +209,16 @@ final class JetStreamPages {
                 .orElse(false);
     }
 
+    /** The accounts that the configuration gives JetStream; under an operator, those that have streams. */
     private List<String> accounts() {
-        return config.authorization().jetStreamAccounts().stream()
+        if (config.get().operators() != null) {
+            return meta().map(MetaGroup::image).orElse(MetaImage.EMPTY).streams().values().stream()
+                    .map(StreamAssignment::account)
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
+        return config.get().authorization().jetStreamAccounts().stream()
                 .map(NodeConfig.Account::name)
                 .toList();
     }
@@ -233,7 +241,7 @@ final class JetStreamPages {
 
     /** {@code /jsz}. */
     void jsz(Json json, Query query) {
-        if (!config.jetStream().enabled()) {
+        if (!config.get().jetStream().enabled()) {
             disabled(json);
             return;
         }
@@ -251,7 +259,7 @@ final class JetStreamPages {
                 .number(
                         "bytes",
                         hosted.stream().mapToLong(one -> one.state.bytes()).sum());
-        if (config.cluster() != null) {
+        if (config.get().cluster() != null) {
             meta().ifPresent(meta -> json.object("meta_cluster", group -> metaCluster(group, meta)));
         }
         Detail detail = Detail.of(query);
@@ -354,11 +362,11 @@ final class JetStreamPages {
 
     /** The replicas of a stream, which are those of its consumers, too. */
     private ClusterView cluster(Hosted one) {
-        NodeConfig.Cluster cluster = config.cluster();
+        NodeConfig.Cluster cluster = config.get().cluster();
         return new ClusterView(
                 cluster == null ? "" : cluster.name(),
                 ClusterViews.groupName(one.stream),
-                config.authorization().systemAccount(),
+                config.get().authorization().systemAccount(),
                 one.group.status(),
                 one.stream.replicas());
     }
@@ -373,7 +381,7 @@ final class JetStreamPages {
             return;
         }
         long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        ClusterView carriers = config.cluster() == null ? null : cluster(one);
+        ClusterView carriers = config.get().cluster() == null ? null : cluster(one);
         json.objects("consumer_detail", found.consumers(), (consumer, status) -> {
             if (detail.configs) {
                 ConsumerInfoJson.writeListed(consumer, name, status, carriers, nowNanos);

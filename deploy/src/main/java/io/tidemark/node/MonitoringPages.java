@@ -28,15 +28,16 @@ final class MonitoringPages {
             Supplier<Instant> loadedAt,
             NodeFacts facts,
             Gateway gateway,
+            AccessControl access,
             AccountTraffic use,
             Supplier<@Nullable Backend> backend,
             Supplier<@Nullable Monitoring> monitoring) {
         NodeConfig config = configured.get();
         ClusterPages cluster = new ClusterPages(configured, facts, backend);
         ConnectionPages connections = new ConnectionPages(facts, gateway);
-        jetStream = new JetStreamPages(config, facts, backend);
+        jetStream = new JetStreamPages(configured, facts, backend);
         node = new NodePage(configured, loadedAt, facts, gateway, cluster, jetStream, use, monitoring);
-        accounts = new AccountPages(configured, facts, use);
+        accounts = new AccountPages(configured, facts, use, gateway, access);
         health = new HealthPage(backend);
         raft = new RaftPage(config, facts, backend);
         pages.put("varz", (json, query) -> node.varz(json));

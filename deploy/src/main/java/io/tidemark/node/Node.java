@@ -88,8 +88,8 @@ final class Node implements AutoCloseable {
         greet();
         checkPorts();
         AccountTraffic use = new AccountTraffic(gateway.sessions());
-        MonitoringPages pages =
-                new MonitoringPages(this::config, () -> loadedAt, facts, gateway, use, this::backend, () -> monitoring);
+        MonitoringPages pages = new MonitoringPages(
+                this::config, () -> loadedAt, facts, gateway, access, use, this::backend, () -> monitoring);
         NodeConfig.Listen monitor = config.monitor();
         if (monitor != null) {
             monitoring = new Monitoring(

@@ -3,6 +3,7 @@ package io.tidemark.node;
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.door.TlsSettings;
 import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.route.RouteTraffic;
 import io.tidemark.gateway.session.SessionInfo;
 import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.node.config.NodeConfig;
@@ -54,7 +55,9 @@ final class NodePage {
                 .object("mqtt", none -> {})
                 .object("websocket", webSocket -> DoorPages.webSocket(webSocket, config.get()))
                 .object("jetstream", jetStream::varz)
-                .number("tls_timeout", 2.0)
+                .number(
+                        "tls_timeout",
+                        DoorPages.tlsTimeout(config.get().encryption().tls()))
                 .number("write_deadline", config.get().limits().writeDeadline().toNanos())
                 .textsIfAny("tags", config.get().jetStream().tags())
                 .text("start", facts.startedAt().toString())
@@ -74,10 +77,13 @@ final class NodePage {
                 .text("system_account", config.get().authorization().systemAccount())
                 .object(
                         "slow_consumer_stats",
-                        stats -> clientsOnly(stats, gateway.sessions().slowConsumers()))
+                        stats -> byKind(
+                                stats,
+                                gateway.sessions().slowConsumers(),
+                                cluster.totals().refused()))
                 .object(
                         "stale_connection_stats",
-                        stats -> clientsOnly(stats, gateway.sessions().staleConnections()));
+                        stats -> byKind(stats, gateway.sessions().staleConnections(), 0));
     }
 
     private void identity(Json json) {
@@ -136,22 +142,24 @@ final class NodePage {
 
     private void traffic(Json json) {
         SessionInfo.Traffic traffic = gateway.sessions().traffic();
-        json.number("in_msgs", traffic.messagesIn())
-                .number("in_bytes", traffic.bytesIn())
+        RouteTraffic.Totals routes = cluster.totals();
+        json.number("in_msgs", traffic.messagesIn() + routes.received().messages())
+                .number("in_bytes", traffic.bytesIn() + routes.received().bytes())
                 .number("in_client_msgs", traffic.messagesIn())
                 .number("in_client_bytes", traffic.bytesIn())
-                .number("out_msgs", traffic.messagesOut())
-                .number("out_bytes", traffic.bytesOut())
+                .number("out_msgs", traffic.messagesOut() + routes.sent().messages())
+                .number("out_bytes", traffic.bytesOut() + routes.sent().bytes())
                 .number("out_client_msgs", traffic.messagesOut())
                 .number("out_client_bytes", traffic.bytesOut())
                 .number("slow_consumers", gateway.sessions().slowConsumers())
                 .number("stale_connections", gateway.sessions().staleConnections())
-                .number("stalled_clients", traffic.stalls());
+                .number("stalled_clients", traffic.stalls())
+                .number("tidemark_undelivered_msgs", gateway.router().undelivered());
     }
 
-    private static void clientsOnly(Json json, long clients) {
+    private static void byKind(Json json, long clients, long routes) {
         json.number("clients", clients)
-                .number("routes", 0)
+                .number("routes", routes)
                 .number("gateways", 0)
                 .number("leafs", 0);
     }
@@ -159,6 +167,7 @@ final class NodePage {
     /** {@code statsz}: what dashboards need every few seconds. */
     void statsz(Json json) {
         SessionInfo.Traffic traffic = gateway.sessions().traffic();
+        RouteTraffic.Totals routes = cluster.totals();
         long active = accounts.now().values().stream()
                 .filter(use -> use.connections() > 0)
                 .count();
@@ -170,9 +179,19 @@ final class NodePage {
                 .number("total_connections", gateway.sessions().totalCount())
                 .number("active_accounts", active)
                 .number("subscriptions", gateway.router().subscriptionCount())
-                .object("sent", sent -> amount(sent, traffic.messagesOut(), traffic.bytesOut()))
+                .object(
+                        "sent",
+                        sent -> amount(
+                                sent,
+                                traffic.messagesOut() + routes.sent().messages(),
+                                traffic.bytesOut() + routes.sent().bytes()))
                 .object("sent_to_clients", sent -> amount(sent, traffic.messagesOut(), traffic.bytesOut()))
-                .object("received", got -> amount(got, traffic.messagesIn(), traffic.bytesIn()))
+                .object(
+                        "received",
+                        got -> amount(
+                                got,
+                                traffic.messagesIn() + routes.received().messages(),
+                                traffic.bytesIn() + routes.received().bytes()))
                 .object("received_from_clients", got -> amount(got, traffic.messagesIn(), traffic.bytesIn()))
                 .number("slow_consumers", gateway.sessions().slowConsumers())
                 .numberIfAny("stale_connections", gateway.sessions().staleConnections())

@@ -213,7 +213,13 @@ final class SystemRequests {
                     data(from, request, json -> pages.accounts().statz(json, wanted));
                 }
             }
-            case "INFO" -> data(from, request, json -> pages.accounts().info(json, wanted));
+            case "INFO" -> {
+                if (pages.accounts().exists(wanted)) {
+                    data(from, request, json -> pages.accounts().info(json, wanted));
+                } else {
+                    fail(from, request, 500, "Account " + wanted + " does not exist");
+                }
+            }
             case "JSZ" -> data(from, request, json -> pages.jetStream().account(json, wanted));
             case "CONNS" ->
                 messages.connections(wanted).ifPresent(event -> messages.reply(from, request.reply(), event));

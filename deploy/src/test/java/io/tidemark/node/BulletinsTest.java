@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.gateway.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -119,5 +120,29 @@ class BulletinsTest {
 
         eventually(() -> assertThatCode(() -> new RawClient(second.clientPort(), LIMITED).close())
                 .doesNotThrowAnyException());
+    }
+
+    @Test
+    void aRouteShowsItsServersIdAndItsMessagesStayInTheTotals() throws IOException {
+        String id = varz(second).text("server_id");
+        eventually(() -> assertThat(page(first, "ROUTEZ")).contains("\"remote_id\":\"" + id + "\""));
+        eventually(() -> assertThat(sentToNodes()).isPositive());
+
+        nodes.stop(second);
+
+        eventually(() -> assertThat(Nodes.linkedTo(first)).isEmpty());
+        assertThat(sentToNodes()).isPositive();
+    }
+
+    /** Each request for a page goes to the other node, too. */
+    private long sentToNodes() throws IOException {
+        JsonObject varz = varz(first);
+        return varz.number("out_msgs", 0) - varz.number("out_client_msgs", 0);
+    }
+
+    private static JsonObject varz(Node node) throws IOException {
+        return JsonObject.read(page(node, "VARZ").getBytes(StandardCharsets.UTF_8))
+                .orElseThrow()
+                .object("data");
     }
 }

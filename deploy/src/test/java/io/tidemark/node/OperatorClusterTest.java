@@ -88,4 +88,20 @@ class OperatorClusterTest {
             }
         }
     }
+
+    @Test
+    void aSignedAccountIsShownWithItsTokenAndItsImports() throws IOException {
+        try (Nodes nodes = new Nodes(directory)) {
+            Node node = nodes.startPlain("a", configure("a", "resolver: MEMORY", "system", "writer", "reader"));
+            connect(node, "reader").close();
+
+            try (RawClient operator = connect(node, "system")) {
+                assertThat(operator.request("$SYS.REQ.ACCOUNT." + tokens.getProperty("reader") + ".INFO", ""))
+                        .contains(
+                                "\"jwt\":\"" + tokens.getProperty("reader.jwt"),
+                                "\"sub\":\"" + tokens.getProperty("reader"),
+                                "\"local_subject\":\"news\",\"type\":\"stream\",\"invalid\":false");
+            }
+        }
+    }
 }

@@ -106,6 +106,25 @@ class ReloadTest {
         assertThat(Instant.parse(shown)).isAfterOrEqualTo(before);
     }
 
+    @Test
+    void pagesShowAccountsAsTheyAreNow() throws IOException, InterruptedException {
+        assertThat(node.reload("B {", """
+                C { jetstream: enabled, exports: [{service: help, accounts: [B]}] }
+                B { imports: [{service: {account: C, subject: help}, to: ask}], mappings { old: new },""")).isEmpty();
+
+        try (RawClient operator = node.connect(RunningNode.SYSTEM)) {
+            assertThat(operator.request("$SYS.REQ.ACCOUNT.C.INFO", ""))
+                    .contains(
+                            "\"exports\":[{\"subject\":\"help\",\"type\":\"service\"", "\"approved_accounts\":[\"B\"]");
+            assertThat(operator.request("$SYS.REQ.ACCOUNT.B.INFO", ""))
+                    .contains(
+                            "\"account\":\"C\",\"local_subject\":\"ask\"",
+                            "\"old\":[{\"subject\":\"new\",\"weight\":100}]");
+            assertThat(operator.request("$SYS.REQ.ACCOUNT.D.INFO", "")).contains("Account D does not exist");
+        }
+        assertThat(node.get("jsz?accounts=1").body()).contains("\"name\": \"C\"");
+    }
+
     private NodeConfig leafOf(String hub) throws IOException {
         Path file = Files.writeString(directory.resolve("leaf.conf"), "leafnodes { remotes: [ { " + hub + " } ] }\n");
         return NodeConfig.read(CommandLine.parse("-c", file.toString()), Map.of(), NodeConfig.Defaults.ORIGINAL);

@@ -81,6 +81,11 @@ record Jwt(
         return signed + "." + encode(issuer.sign(signed.getBytes(StandardCharsets.US_ASCII)));
     }
 
+    /** All claims of a token that {@link #read} has taken. */
+    static JsonObject claims(String token) {
+        return decode(token.split("\\.", -1)[1]).orElseThrow();
+    }
+
     private static String encode(byte[] part) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(part);
     }

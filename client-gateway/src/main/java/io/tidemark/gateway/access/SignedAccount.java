@@ -16,13 +16,15 @@ final class SignedAccount {
     private static final Pattern TIER = Pattern.compile("R[1-5]");
 
     private final Jwt jwt;
+    private final String text;
     private final Account account;
     /** By public key; what users signed with it may do, where the key says that. */
     private final Map<String, Optional<JsonObject>> signingKeys = new HashMap<>();
     /** By text: the tokens that its imports bring along. */
     private final Map<String, Optional<Jwt>> activations = new ConcurrentHashMap<>();
 
-    SignedAccount(Jwt jwt) {
+    SignedAccount(Jwt jwt, String text) {
+        this.text = text;
         this.jwt = jwt;
         JsonObject limits = jwt.nats().object("limits");
         // JWTs leave out a limit of 0; unlimited is written as -1.
@@ -81,6 +83,10 @@ final class SignedAccount {
 
     JsonObject nats() {
         return jwt.nats();
+    }
+
+    AccountOutline.Token tokenAt(long epochSeconds) {
+        return new AccountOutline.Token(text, Jwt.claims(text), isExpiredAt(epochSeconds));
     }
 
     long expires() {

@@ -113,7 +113,9 @@ public final class SignedAccounts {
     }
 
     private Optional<SignedAccount> read(String key, String token) {
-        return verified(token).filter(jwt -> jwt.subject().equals(key)).map(SignedAccount::new);
+        return verified(token)
+                .filter(jwt -> jwt.subject().equals(key))
+                .map(jwt -> new SignedAccount(jwt, token.strip()));
     }
 
     /** {@code ways} hears of an account's ways to others whenever they may have changed. Before anybody comes in. */
@@ -206,6 +208,16 @@ public final class SignedAccounts {
     public Optional<Account> known(String key) {
         need(key);
         return Optional.ofNullable(known.get(key)).map(SignedAccount::account);
+    }
+
+    /** The public keys of the accounts that were read. */
+    public Set<String> keys() {
+        return Set.copyOf(known.keySet());
+    }
+
+    /** Empty where the account wasn't read. */
+    public Optional<AccountOutline> outline(String key) {
+        return Optional.ofNullable(known.get(key)).map(new SignedSharing(known, epochSeconds.getAsLong())::outline);
     }
 
     /** There is another token for the account. */

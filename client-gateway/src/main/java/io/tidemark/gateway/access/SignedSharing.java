@@ -57,6 +57,34 @@ final class SignedSharing {
         return new AccountWays(ways, Map.of(key, mappings(account)));
     }
 
+    AccountOutline outline(SignedAccount account) {
+        return new AccountOutline(
+                account.nats().objects("exports").stream()
+                        .map(SignedSharing::outlineOfExport)
+                        .toList(),
+                account.nats().objects("imports").stream()
+                        .map(wanted -> outlineOfImport(account, wanted))
+                        .toList(),
+                account.tokenAt(now));
+    }
+
+    private static AccountOutline.Export outlineOfExport(JsonObject export) {
+        return new AccountOutline.Export(
+                export.text("type"),
+                export.text("subject"),
+                export.text("response_type"),
+                export.flag("token_req"),
+                List.of());
+    }
+
+    private AccountOutline.Import outlineOfImport(SignedAccount account, JsonObject wanted) {
+        SignedAccount exporting = accounts.get(wanted.text("account"));
+        boolean isGranted =
+                exporting != null && export(account, exporting, wanted).isPresent();
+        return new AccountOutline.Import(
+                wanted.text("type"), wanted.text("account"), exported(wanted), local(wanted), isGranted);
+    }
+
     /** Other names for what its clients publish. What can't be used is left out, and named in the log. */
     private static SubjectMappings mappings(SignedAccount account) {
         JsonObject given = account.nats().object("mappings");
@@ -69,9 +97,8 @@ final class SignedSharing {
                     if (!destination.text("cluster").isEmpty()) {
                         throw new IllegalArgumentException("destinations for one cluster aren't supported");
                     }
-                    destinations.add(new Destination(
-                            Crossing.mapper(source, destination.text("subject")),
-                            weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE)));
+                    destinations.add(Destination.of(
+                            source, destination.text("subject"), weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE)));
                 } catch (IllegalArgumentException unusable) {
                     LOG.warn(
                             "mapping of \"{}\" of account {} can't be used: {}",
@@ -88,9 +115,7 @@ final class SignedSharing {
     }
 
     private void add(List<Way> ways, SignedAccount account, SignedAccount exporting, JsonObject wanted) {
-        Optional<JsonObject> export = exporting.nats().objects("exports").stream()
-                .filter(each -> permits(each, account, exporting, wanted))
-                .findFirst();
+        Optional<JsonObject> export = export(account, exporting, wanted);
         try {
             if (export.isEmpty()) {
                 LOG.warn(
@@ -108,6 +133,12 @@ final class SignedSharing {
         } catch (IllegalArgumentException unusable) {
             LOG.warn("import of account {} can't be used: {}", account.name(), unusable.getMessage());
         }
+    }
+
+    private Optional<JsonObject> export(SignedAccount account, SignedAccount exporting, JsonObject wanted) {
+        return exporting.nats().objects("exports").stream()
+                .filter(each -> permits(each, account, exporting, wanted))
+                .findFirst();
     }
 
     private boolean permits(JsonObject export, SignedAccount account, SignedAccount exporting, JsonObject wanted) {
@@ -160,12 +191,18 @@ final class SignedSharing {
         return isOlder ? wanted.text("to") : wanted.text("subject");
     }
 
+    /** The subject as the importing account has it. The older form gives a stream a prefix. */
+    private static String local(JsonObject wanted) {
+        if (!wanted.text("local_subject").isEmpty()) {
+            return wanted.text("local_subject");
+        }
+        boolean hasPrefix = !wanted.text("to").isEmpty() && !wanted.text("type").equals("service");
+        return (hasPrefix ? wanted.text("to") + "." : "") + wanted.text("subject");
+    }
+
     private static Way stream(SignedAccount account, SignedAccount exporting, JsonObject wanted) {
         String subject = wanted.text("subject");
-        String local = wanted.text("local_subject");
-        if (local.isEmpty()) {
-            local = wanted.text("to").isEmpty() ? subject : wanted.text("to") + "." + subject;
-        }
+        String local = local(wanted);
         return new Way(
                 exporting.account().name(),
                 subject,
@@ -174,7 +211,7 @@ final class SignedSharing {
 
     private static Way service(SignedAccount account, SignedAccount exporting, JsonObject wanted, JsonObject export) {
         String theirs = exported(wanted);
-        String ours = !wanted.text("local_subject").isEmpty() ? wanted.text("local_subject") : wanted.text("subject");
+        String ours = local(wanted);
         long threshold = export.number("response_threshold", 0);
         Answers answers = new Answers(
                 !export.text("response_type").isEmpty()

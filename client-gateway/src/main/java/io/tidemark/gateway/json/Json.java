@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
+import io.tidemark.gateway.json.JsonTree.JsonNumber;
 import io.tidemark.storage.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -186,6 +187,39 @@ public final class Json {
 
     public Json numberMapIfAny(String name, Map<String, Long> items) {
         return items.isEmpty() ? this : object(name, json -> items.forEach(json::number));
+    }
+
+    /** Writes an object as it was read. */
+    public Json copy(String name, JsonObject object) {
+        return write(() -> {
+            out.writeFieldName(name);
+            copyValue(object.fields());
+        });
+    }
+
+    private void copyValue(Object value) throws IOException {
+        if (value instanceof Map<?, ?> fields) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                out.writeFieldName(String.valueOf(field.getKey()));
+                copyValue(field.getValue());
+            }
+            out.writeEndObject();
+        } else if (value instanceof List<?> items) {
+            out.writeStartArray();
+            for (Object item : items) {
+                copyValue(item);
+            }
+            out.writeEndArray();
+        } else if (value instanceof JsonNumber number) {
+            out.writeNumber(number.text());
+        } else if (value instanceof String text) {
+            out.writeString(text);
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
+        } else {
+            out.writeNull();
+        }
     }
 
     private Json write(Step step) {

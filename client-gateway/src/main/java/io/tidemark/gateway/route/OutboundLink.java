@@ -163,6 +163,10 @@ final class OutboundLink {
         }
     }
 
+    RouteTraffic.Amount sent() {
+        return sender.sent();
+    }
+
     /** What this link has sent, beside what came from its node. */
     RouteTraffic traffic(RouteTraffic.Amount received, int subscriptions) {
         Duration idle = Duration.ofNanos(Math.max(0, silentNanos(System.nanoTime())));

@@ -25,4 +25,13 @@ public record RouteTraffic(
             return new Amount(messages + more.messages, bytes + more.bytes);
         }
     }
+
+    /**
+     * What all links have carried since the node's start.
+     *
+     * @param refused messages that a link didn't take, because it was full or closing
+     */
+    public record Totals(Amount sent, Amount received, long refused) {
+        public static final Totals NONE = new Totals(Amount.NONE, Amount.NONE, 0);
+    }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +58,9 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     private final Map<RouteService.Kind, RouteService> services = new EnumMap<>(RouteService.Kind.class);
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private final Set<String> complaints = ConcurrentHashMap.newKeySet();
+    private final TrafficSum<OutboundLink> allSent = new TrafficSum<>(OutboundLink::sent);
+    private final TrafficSum<InboundLink> allReceived = new TrafficSum<>(InboundLink::received);
+    private final LongAdder refusedMessages = new LongAdder();
     private volatile boolean closed;
 
     public Routes(RouteConfig config, PeerId self, SubjectRouter router) {
@@ -92,7 +96,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     /** Opens the listener; returns its port. Throws {@link IOException} where it can't. */
     public int listen() throws IOException {
         Inbound events = new Inbound();
-        return port.listen(line -> new InboundLink(line, events));
+        return port.listen(line -> allReceived.begin(new InboundLink(line, events)));
     }
 
     /** Begins to dial, once {@link #announce} has said who this node is. */
@@ -101,7 +105,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     }
 
     private OutboundLink dial(String address) {
-        return new OutboundLink(address, port, System.nanoTime(), new Outbound());
+        return allSent.begin(new OutboundLink(address, port, System.nanoTime(), new Outbound()));
     }
 
     /** Waits, for some seconds at most, until the other nodes have taken what was sent to them. */
@@ -131,7 +135,11 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     public boolean send(String node, Delivery delivery) {
         slowSubjects.heed(delivery);
         OutboundLink link = links.up().get(node);
-        return link != null && link.send(delivery);
+        boolean isSent = link != null && link.send(delivery);
+        if (link != null && !isSent) {
+            refusedMessages.increment();
+        }
+        return isSent;
     }
 
     @Override
@@ -269,6 +277,10 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         return Optional.ofNullable(links.up().get(node.id().node())).map(link -> link.traffic(received, subscriptions));
     }
 
+    public RouteTraffic.Totals totals() {
+        return new RouteTraffic.Totals(allSent.total(), allReceived.total(), refusedMessages.sum());
+    }
+
     private Stream<Announcement> neighbours() {
         return links.up().values().stream().map(OutboundLink::theirs).filter(Objects::nonNull);
     }
@@ -345,6 +357,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
 
         @Override
         public void down(OutboundLink link, String cause, long unsentBytes) {
+            allSent.end(link);
             String lost = links.down(link);
             if (lost != null && (!closed || unsentBytes > 0)) {
                 LOG.info("Route down node={} cause={} unsent_bytes={}", lost, cause, unsentBytes);
@@ -409,6 +422,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         public void down(InboundLink link) {
             links.down(link);
             announced.end(link);
+            allReceived.end(link);
             changed();
         }
     }

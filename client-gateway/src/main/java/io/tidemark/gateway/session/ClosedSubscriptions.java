@@ -13,7 +13,7 @@ record ClosedSubscriptions(int count, List<SubscriptionInfo> kept) implements Se
     static ClosedSubscriptions of(Collection<Subscription> all) {
         return new ClosedSubscriptions(
                 all.size(),
-                all.stream().limit(MAX_KEPT).map(OpenSubscriptions::describe).toList());
+                all.stream().limit(MAX_KEPT).map(SubscriptionInfo::of).toList());
     }
 
     @Override

@@ -14,15 +14,6 @@ record OpenSubscriptions(Collection<Subscription> all) implements SessionInfo.Su
 
     @Override
     public Stream<SubscriptionInfo> stream() {
-        return all.stream().map(OpenSubscriptions::describe);
-    }
-
-    static SubscriptionInfo describe(Subscription subscription) {
-        return new SubscriptionInfo(
-                subscription.subject(),
-                subscription.queue(),
-                subscription.sidText(),
-                subscription.delivered(),
-                subscription.max());
+        return all.stream().map(SubscriptionInfo::of);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.ConnectionType;
+import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,5 +58,14 @@ public record SessionInfo(
      * @param queue empty for none
      * @param max 0 for none
      */
-    public record SubscriptionInfo(String subject, String queue, String sid, long messages, long max) {}
+    public record SubscriptionInfo(String subject, String queue, String sid, long messages, long max) {
+        public static SubscriptionInfo of(Subscription subscription) {
+            return new SubscriptionInfo(
+                    subscription.subject(),
+                    subscription.queue(),
+                    subscription.sidText(),
+                    subscription.delivered(),
+                    subscription.max());
+        }
+    }
 }

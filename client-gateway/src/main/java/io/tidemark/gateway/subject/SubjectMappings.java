@@ -24,7 +24,16 @@ public final class SubjectMappings {
     }
 
     /** One of the new names; {@code weight} is in percent. */
-    public record Destination(SubjectMapper mapper, int weight) {}
+    public record Destination(String subject, SubjectMapper mapper, int weight) {
+        /** Throws {@link IllegalArgumentException} where the subject can't be made from the source. */
+        public static Destination of(String source, String subject, int weight) {
+            return new Destination(subject, Crossing.mapper(source, subject), weight);
+        }
+    }
+
+    List<Mapping> all() {
+        return mappings;
+    }
 
     boolean isEmpty() {
         return mappings.isEmpty();

@@ -217,6 +217,20 @@ public final class SubjectRouter {
         return interest.count(kind);
     }
 
+    /** Shows the account's subscriptions on this node that overlap the valid pattern, without reading the others. */
+    public void eachSubscription(String account, String pattern, Consumer<Subscription> action) {
+        account(account).interest().overlapping(pattern, found -> {
+            if (found instanceof Subscription subscription) {
+                action.accept(subscription);
+            }
+        });
+    }
+
+    /** The other names that the account gives to subjects. */
+    public List<SubjectMappings.Mapping> mappings(String account) {
+        return account(account).mappings().all();
+    }
+
     /** Shows what this node's clients subscribe to. */
     public void eachLocalInterest(Consumer<LocalInterest> action) {
         interest.eachLocal(action);

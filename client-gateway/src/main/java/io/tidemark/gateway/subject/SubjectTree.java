@@ -1,6 +1,9 @@
 package io.tidemark.gateway.subject;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -99,6 +102,36 @@ final class SubjectTree<V> {
             each(rest, prefix + ">", found);
         }
         node.children.forEach((token, child) -> each(child, prefix + token, found));
+    }
+
+    /** Shows every value whose subject has a literal one in common with the pattern, which must be valid. */
+    void overlapping(String pattern, Consumer<? super V> found) {
+        overlapping(root, pattern, 0, found);
+    }
+
+    private void overlapping(Node node, String pattern, int from, Consumer<? super V> found) {
+        if (from > pattern.length()) {
+            show(node, found);
+            return;
+        }
+        Node rest = node.rest;
+        if (rest != null) {
+            show(rest, found);
+        }
+        int end = tokenEnd(pattern, from);
+        String token = pattern.substring(from, end);
+        boolean takesRest = token.equals(">");
+        boolean isWildcard = takesRest || token.equals("*");
+        List<Node> next = new ArrayList<>(isWildcard ? node.children.values() : List.of());
+        Optional.ofNullable(node.children.get(token)).ifPresent(next::add);
+        Optional.ofNullable(node.any).ifPresent(next::add);
+        for (Node child : next) {
+            if (takesRest) {
+                each(child, "", (subject, value) -> found.accept(value));
+            } else {
+                overlapping(child, pattern, end + 1, found);
+            }
+        }
     }
 
     private @Nullable Node find(String subject) {

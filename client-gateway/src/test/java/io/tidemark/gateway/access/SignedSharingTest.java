@@ -93,7 +93,7 @@ class SignedSharingTest {
               "c": [{"subject": "d", "weight": 20}, {"subject": "e", "weight": 30}],
               "f": [{"subject": "g", "cluster": "east"}], "h.*": [{"subject": "i.$2"}]}}
             """.getBytes(StandardCharsets.UTF_8)).orElseThrow();
-        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, nats));
+        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, nats), "");
 
         SubjectMappings mappings = Objects.requireNonNull(new SignedSharing(Map.of("KEY", account), 0)
                 .ways("KEY")
@@ -143,7 +143,7 @@ class SignedSharingTest {
 
     @Test
     void aLimitThatTheTokenLeavesOutIsZero() {
-        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY));
+        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "");
 
         assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0));
     }

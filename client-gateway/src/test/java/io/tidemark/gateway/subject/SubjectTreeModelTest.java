@@ -111,4 +111,23 @@ class SubjectTreeModelTest {
         }
         return subject.toString();
     }
+
+    @Test
+    void aPatternFindsTheSubjectsThatItOverlaps() {
+        List<String> subjects =
+                List.of("a", "b", "*", ">", "a.a", "a.b", "a.*", "*.b", "a.>", "*.>", "a.b.c", "*.*.c", "b.*.>");
+        SubjectTree<String> all = new SubjectTree<>();
+        subjects.forEach(subject -> all.add(subject, subject));
+
+        for (String pattern : subjects) {
+            List<String> found = new ArrayList<>();
+            all.overlapping(pattern, found::add);
+
+            assertThat(found)
+                    .as(pattern)
+                    .containsExactlyInAnyOrderElementsOf(subjects.stream()
+                            .filter(subject -> new Subject(pattern).overlaps(new Subject(subject)))
+                            .toList());
+        }
+    }
 }

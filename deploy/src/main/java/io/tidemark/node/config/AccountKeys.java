@@ -4,6 +4,7 @@ import static io.tidemark.node.config.Block.ignored;
 import static io.tidemark.node.config.Block.refused;
 import static io.tidemark.node.config.Block.used;
 
+import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
 import io.tidemark.node.config.Block.Cell;
@@ -66,7 +67,8 @@ final class AccountKeys {
     static void read(Draft draft, Cell cell) {
         if (!(cell.value() instanceof MapValue map)) {
             for (Cell name : cell.list()) {
-                draft.accounts.add(new Account(name.word(), false, AccountCaps.UNLIMITED, ClientLimits.NONE));
+                draft.accounts.add(new Account(
+                        name.word(), false, AccountCaps.UNLIMITED, ClientLimits.NONE, AccountOutline.EMPTY));
             }
             return;
         }
@@ -79,7 +81,12 @@ final class AccountKeys {
             Cell inner = new Cell(entry.place(), entry.key(), entry.value(), cell.problems());
             block().read(inner, account);
             draft.sharing.put(entry.key(), account);
-            draft.accounts.add(new Account(entry.key(), account.jetStream, account.limits, account.connections));
+            draft.accounts.add(new Account(
+                    entry.key(),
+                    account.jetStream,
+                    account.limits,
+                    account.connections,
+                    AccountSharing.outline(account)));
             for (UserDraft user : account.users) {
                 if (user.permissions == null) {
                     user.permissions = account.defaultPermissions;

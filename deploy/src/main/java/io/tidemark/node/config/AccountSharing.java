@@ -1,5 +1,6 @@
 package io.tidemark.node.config;
 
+import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.subject.AccountWays;
 import io.tidemark.gateway.subject.AccountWays.Way;
 import io.tidemark.gateway.subject.Crossing;
@@ -36,6 +37,36 @@ final class AccountSharing {
         return new AccountWays(sharing.ways, mappings);
     }
 
+    static AccountOutline outline(AccountDraft account) {
+        List<AccountOutline.Export> exports = new ArrayList<>();
+        for (ExportDraft export : account.exports) {
+            List<String> approved = export.accounts == null ? List.of() : export.accounts;
+            exports.add(
+                    export.service.isEmpty()
+                            ? new AccountOutline.Export("stream", export.stream, "", false, approved)
+                            : new AccountOutline.Export(
+                                    "service", export.service, export.responseType, false, approved));
+        }
+        List<AccountOutline.Import> imports = new ArrayList<>();
+        for (ImportDraft wanted : account.imports) {
+            SourceDraft source = wanted.stream == null ? wanted.service : wanted.stream;
+            if (source != null) {
+                String type = wanted.stream == null ? "service" : "stream";
+                imports.add(
+                        new AccountOutline.Import(type, source.account, source.subject, local(wanted, source), true));
+            }
+        }
+        return new AccountOutline(exports, imports, null);
+    }
+
+    /** The subject as the importing account has it. */
+    private static String local(ImportDraft wanted, SourceDraft source) {
+        if (!wanted.to.isEmpty()) {
+            return wanted.to;
+        }
+        return wanted.stream == null || wanted.prefix.isEmpty() ? source.subject : wanted.prefix + "." + source.subject;
+    }
+
     private void add(String account, ImportDraft wanted) {
         try {
             if (wanted.stream != null) {
@@ -50,23 +81,21 @@ final class AccountSharing {
 
     private void addStream(String account, ImportDraft wanted, SourceDraft source) {
         export("stream", account, source);
-        String to = !wanted.to.isEmpty()
-                ? wanted.to
-                : wanted.prefix.isEmpty() ? source.subject : wanted.prefix + "." + source.subject;
+        String to = local(wanted, source);
         ways.add(new Way(
                 source.account, source.subject, new Crossing(account, Crossing.mapper(source.subject, to), null)));
     }
 
     private void addService(String account, ImportDraft wanted, SourceDraft source) {
         ExportDraft export = export("service", account, source);
-        String here = wanted.to.isEmpty() ? source.subject : wanted.to;
+        String here = local(wanted, source);
         ways.add(new Way(
                 account,
                 here,
                 new Crossing(
                         source.account,
                         Crossing.mapper(here, source.subject),
-                        new Answers(export.severalAnswers, export.threshold))));
+                        new Answers(!export.responseType.equals("Singleton"), export.threshold))));
     }
 
     private ExportDraft export(String kind, String account, SourceDraft source) {

@@ -1,5 +1,6 @@
 package io.tidemark.node.config;
 
+import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.door.TlsSettings;
@@ -176,7 +177,7 @@ public record NodeConfig(
         /** The accounts that may have streams; the global one where none is configured. */
         public List<Account> jetStreamAccounts() {
             return hasOnlyDefaultAccount()
-                    ? List.of(new Account("$G", true, AccountCaps.UNLIMITED, ClientLimits.NONE))
+                    ? List.of(new Account("$G", true, AccountCaps.UNLIMITED, ClientLimits.NONE, AccountOutline.EMPTY))
                     : accounts.stream().filter(Account::jetStream).toList();
         }
 
@@ -267,7 +268,8 @@ public record NodeConfig(
     }
 
     /** An account with its own subjects. */
-    public record Account(String name, boolean jetStream, AccountCaps limits, ClientLimits connections) {}
+    public record Account(
+            String name, boolean jetStream, AccountCaps limits, ClientLimits connections, AccountOutline outline) {}
 
     /**
      * What a user may do.

@@ -4,7 +4,6 @@ import static io.tidemark.node.config.Block.ignored;
 import static io.tidemark.node.config.Block.refused;
 import static io.tidemark.node.config.Block.used;
 
-import io.tidemark.gateway.subject.Crossing;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
@@ -30,7 +29,7 @@ final class SharingKeys {
         @Nullable
         List<String> accounts;
 
-        boolean severalAnswers;
+        String responseType = "Singleton";
         int accountPosition;
         Duration threshold = Duration.ofMinutes(2);
     }
@@ -76,9 +75,7 @@ final class SharingKeys {
                                         "response/response_type",
                                         "",
                                         "",
-                                        (draft, value) -> draft.severalAnswers = !value.word()
-                                                .toLowerCase(Locale.ROOT)
-                                                .startsWith("single")),
+                                        (draft, value) -> draft.responseType = responseType(value)),
                                 used(
                                         "threshold/response_threshold/response_max_time/response_time",
                                         "",
@@ -98,6 +95,11 @@ final class SharingKeys {
             throw cell.problems().at(cell.place(), "account_token_position must be that of a \"*\" in the subject");
         }
         return export;
+    }
+
+    private static String responseType(Cell cell) {
+        String word = cell.word().toLowerCase(Locale.ROOT);
+        return word.startsWith("single") ? "Singleton" : word.startsWith("chunk") ? "Chunked" : "Stream";
     }
 
     static ImportDraft importFrom(Cell cell) {
@@ -159,7 +161,7 @@ final class SharingKeys {
             draft.subject = cell.word();
         }
         try {
-            return new Destination(Crossing.mapper(source, draft.subject), draft.weight);
+            return Destination.of(source, draft.subject, draft.weight);
         } catch (IllegalArgumentException unusable) {
             throw mistake(cell, String.valueOf(unusable.getMessage()));
         }
