@@ -80,6 +80,7 @@ final class TokenService {
     private void compare() {
         try {
             if (isCache) {
+                requests.trim();
                 requests.storedAccounts().forEach(account -> ask(TokenRequests.lookUpSubject(account), Bytes.EMPTY));
             } else {
                 ask(TokenRequests.PACK, requests.digest());

@@ -15,6 +15,7 @@ import io.tidemark.storage.Bytes;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,11 @@ final class AccountResolver {
         AccountTokens configured = account -> AccountTokens.of(preloaded).find(account);
         try {
             boolean hasDirectory = resolver.kind() == Resolver.Kind.DIRECTORY || resolver.kind() == Resolver.Kind.CACHE;
-            directory = hasDirectory ? new TokenDirectory(Path.of(resolver.place())) : null;
+            directory = hasDirectory ? new TokenDirectory(Path.of(resolver.place()), resolver.bounds()) : null;
+            if (directory != null) {
+                preloaded.keySet().forEach(directory::keep);
+                directory.trim(Instant.now());
+            }
             AccountTokens here = directory == null ? configured : directory.or(configured);
             accounts = SignedAccounts.of(
                     operators.tokens(),
@@ -75,7 +80,7 @@ final class AccountResolver {
         TokenRequests tokens =
                 new TokenRequests(directory, accounts, resolver.allowDelete(), server, gateway::accountChanged);
         keeper = tokens;
-        preloaded.values().forEach(this::store);
+        preloaded.forEach(this::store);
         if (resolver.kind() == Resolver.Kind.CACHE) {
             gateway.serveCache(systemAccount, tokens);
         } else {
@@ -89,7 +94,7 @@ final class AccountResolver {
         preloaded = tokens;
         tokens.forEach((account, token) -> {
             if (!token.equals(before.get(account))) {
-                store(token);
+                store(account, token);
                 accounts.changed(account);
             }
         });
@@ -101,15 +106,16 @@ final class AccountResolver {
         return requests.ask(
                         systemAccount, TokenRequests.lookUpSubject(account), Bytes.EMPTY, Bytes.EMPTY, LOOK_UP_WITHIN)
                 .thenApplyAsync(token -> {
-                    store(token.utf8());
+                    store(account, token.utf8());
                     return Optional.of(token.utf8());
                 });
     }
 
-    private void store(String token) {
+    private void store(String account, String token) {
         TokenRequests tokens = keeper;
         try {
-            if (tokens != null) {
+            if (tokens != null && directory != null) {
+                directory.keep(account);
                 tokens.take(Bytes.utf8(token));
             }
         } catch (UncheckedIOException failed) {

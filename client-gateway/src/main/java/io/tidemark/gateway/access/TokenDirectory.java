@@ -5,8 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -15,9 +22,24 @@ public final class TokenDirectory implements AccountTokens {
     private static final String SUFFIX = ".jwt";
 
     private final Path directory;
+    private final Bounds bounds;
+
+    /** The accounts whose tokens stay whatever the bounds are: only stored tokens are renewed. Guarded by this. */
+    private final Set<String> inUse = new HashSet<>();
+
+    /**
+     * What a cache keeps beside the tokens that are in use.
+     *
+     * @param limit how many tokens there may be in all; 0 for any number
+     * @param ttl how long a token stays after it was stored or in use; zero for ever
+     */
+    public record Bounds(long limit, Duration ttl) {
+        public static final Bounds NONE = new Bounds(0, Duration.ZERO);
+    }
 
     /** Makes the directory where there is none; throws {@link UncheckedIOException} where that fails. */
-    public TokenDirectory(Path directory) {
+    public TokenDirectory(Path directory, Bounds bounds) {
+        this.bounds = bounds;
         this.directory = directory;
         try {
             Files.createDirectories(directory);
@@ -29,9 +51,50 @@ public final class TokenDirectory implements AccountTokens {
     @Override
     public CompletableFuture<Optional<String>> find(String account) {
         try {
-            return CompletableFuture.completedFuture(read(account));
+            return CompletableFuture.completedFuture(use(account));
         } catch (UncheckedIOException failed) {
             return CompletableFuture.failedFuture(failed);
+        }
+    }
+
+    private synchronized Optional<String> use(String account) {
+        Optional<String> token = read(account);
+        token.ifPresent(found -> keep(account));
+        return token;
+    }
+
+    /** Marks the account's token as in use. */
+    public synchronized void keep(String account) {
+        inUse.add(account);
+    }
+
+    /** Removes the tokens beyond the bounds, oldest first. Throws {@link UncheckedIOException}. */
+    public synchronized void trim(Instant now) {
+        if (bounds.equals(Bounds.NONE)) {
+            return;
+        }
+        List<String> all = accounts();
+        long surplus = bounds.limit > 0 ? all.size() - bounds.limit : 0;
+        try {
+            List<Map.Entry<Path, Instant>> unused = new ArrayList<>();
+            for (String account : all) {
+                Path file = file(account);
+                if (inUse.contains(account)) {
+                    Files.setLastModifiedTime(file, FileTime.from(now));
+                } else {
+                    unused.add(Map.entry(file, Files.getLastModifiedTime(file).toInstant()));
+                }
+            }
+            unused.sort(Map.Entry.comparingByValue());
+            for (int i = 0; i < unused.size(); i++) {
+                boolean isOld = !bounds.ttl.isZero()
+                        && unused.get(i).getValue().plus(bounds.ttl).isBefore(now);
+                if (i < surplus || isOld) {
+                    Files.delete(unused.get(i).getKey());
+                }
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -97,6 +98,11 @@ public final class TokenRequests {
     /** The subject that asks other nodes for the account's token. */
     public static String lookUpSubject(String account) {
         return "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP";
+    }
+
+    /** Removes the tokens that are beyond the bounds of a cache. */
+    public void trim() {
+        directory.trim(Instant.now());
     }
 
     /** The accounts whose tokens are in the directory. */

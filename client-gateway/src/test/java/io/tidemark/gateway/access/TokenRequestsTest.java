@@ -35,7 +35,7 @@ class TokenRequestsTest {
     }
 
     private TokenRequests node(String name) {
-        TokenDirectory files = new TokenDirectory(directory.resolve(name));
+        TokenDirectory files = new TokenDirectory(directory.resolve(name), TokenDirectory.Bounds.NONE);
         SignedAccounts accounts = new SignedAccounts(Set.of(token("operator")), files, () -> 0);
         return new TokenRequests(files, accounts, true, server -> {}, changed::add);
     }

@@ -3,6 +3,7 @@ package io.tidemark.node.config;
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
+import io.tidemark.gateway.access.TokenDirectory;
 import io.tidemark.gateway.door.TlsSettings;
 import io.tidemark.gateway.door.WebSocketSettings;
 import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
@@ -254,8 +255,8 @@ public record NodeConfig(
     }
 
     /** Where accounts' JWTs are found, beside those of the configuration: {@code place} is a URL or a directory. */
-    public record Resolver(Kind kind, String place, boolean allowDelete) {
-        public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false);
+    public record Resolver(Kind kind, String place, boolean allowDelete, TokenDirectory.Bounds bounds) {
+        public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false, TokenDirectory.Bounds.NONE);
 
         /** The ways to find them. */
         public enum Kind {

@@ -6,6 +6,7 @@ import static io.tidemark.node.config.Block.used;
 
 import io.tidemark.gateway.access.Nkeys;
 import io.tidemark.gateway.access.SignedUsers;
+import io.tidemark.gateway.access.TokenDirectory;
 import io.tidemark.node.config.Block.Cell;
 import io.tidemark.node.config.ConfigValue.Entry;
 import io.tidemark.node.config.ConfigValue.MapValue;
@@ -13,6 +14,7 @@ import io.tidemark.node.config.NodeConfig.Resolver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +34,8 @@ final class OperatorKeys {
         String type = "";
         String directory = "";
         boolean allowDelete;
+        long limit;
+        Duration ttl = Duration.ZERO;
     }
 
     /** An operator's JWT, or the file that holds it. */
@@ -59,7 +63,8 @@ final class OperatorKeys {
         String text = cell.word();
         Matcher url = URL.matcher(text);
         if (url.matches()) {
-            return new Resolver(Resolver.Kind.URL, url.group(1).replaceAll("^[\"']|[\"']$", ""), false);
+            return new Resolver(
+                    Resolver.Kind.URL, url.group(1).replaceAll("^[\"']|[\"']$", ""), false, TokenDirectory.Bounds.NONE);
         } else if (text.toUpperCase(Locale.ROOT).matches("MEM(ORY)?")) {
             return Resolver.MEMORY;
         }
@@ -80,8 +85,8 @@ final class OperatorKeys {
                                 used("allow_delete", "", "", (parts, value) -> parts.allowDelete = value.flag()),
                                 ignored("interval", ""),
                                 ignored("timeout", ""),
-                                ignored("limit", ""),
-                                ignored("ttl", ""),
+                                used("limit", "", "", (parts, value) -> parts.limit = value.number()),
+                                used("ttl", "", "", (parts, value) -> parts.ttl = value.duration()),
                                 refused("hard_delete")))
                 .read(cell, draft);
         boolean isCache = draft.type.equalsIgnoreCase("cache");
@@ -92,8 +97,15 @@ final class OperatorKeys {
         if (draft.directory.isEmpty()) {
             throw cell.problems().at(cell.place(), "dir has no value and needs to point to a directory");
         }
+        TokenDirectory.Bounds bounds = new TokenDirectory.Bounds(draft.limit, draft.ttl);
+        if (!isCache && !bounds.equals(TokenDirectory.Bounds.NONE)) {
+            cell.problems().warn("\"limit\" and \"ttl\" have no effect on a full resolver");
+        }
         return new Resolver(
-                isCache ? Resolver.Kind.CACHE : Resolver.Kind.DIRECTORY, draft.directory, isCache || draft.allowDelete);
+                isCache ? Resolver.Kind.CACHE : Resolver.Kind.DIRECTORY,
+                draft.directory,
+                isCache || draft.allowDelete,
+                isCache ? bounds : TokenDirectory.Bounds.NONE);
     }
 
     static Set<String> accounts(Cell cell) {
