@@ -42,13 +42,18 @@ public final class BackupReader {
      * @param firstSequence what the stream's state says: messages below it were removed; older archives don't hold that
      */
     public static BackupReader open(Path file, String stream, long firstSequence) throws IOException {
+        return open(
+                file, stream, firstSequence, new KeptBytes(Runtime.getRuntime().maxMemory() / 4));
+    }
+
+    static BackupReader open(Path file, String stream, long firstSequence, KeptBytes kept) throws IOException {
         try (InputStream content = content(file)) {
             byte[] first = content.readNBytes(BackupWriter.MAGIC.length);
             return new BackupReader(
                     file,
                     Arrays.equals(first, BackupWriter.MAGIC)
-                            ? new EntryArchive()
-                            : new BlockArchive(stream, firstSequence));
+                            ? new EntryArchive(kept)
+                            : new BlockArchive(stream, firstSequence, kept));
         } catch (EOFException e) {
             throw cutOff(e);
         }

@@ -40,9 +40,12 @@ final class BlockArchive implements BackupReader.Archive {
 
     private final String stream;
     private final long firstSequence;
-    private final SequenceSet deleted = new SequenceSet();
+    private final SequenceSet deleted;
+    private final KeptBytes kept;
 
-    BlockArchive(String stream, long firstSequence) {
+    BlockArchive(String stream, long firstSequence, KeptBytes kept) {
+        this.kept = kept;
+        this.deleted = new SequenceSet(kept);
         this.stream = stream;
         this.firstSequence = firstSequence;
     }
@@ -79,6 +82,7 @@ final class BlockArchive implements BackupReader.Archive {
             } else if (block.matches()) {
                 checkBlock(block.group(1), files, seen);
             } else if (consumer.matches()) {
+                kept.add(path.length() + (path.endsWith("meta.inf") ? 2 * Math.min(file.getRealSize(), MAX_FILE) : 0));
                 read(file, files, consumers.computeIfAbsent(consumer.group(1), name -> new Consumer()));
             } else if (path.equals("meta.inf")) {
                 checkName(text(files));

@@ -84,6 +84,9 @@ final class BlockRecords {
 
     private void check() throws BackupException {
         try {
+            if (headerSize() < 0 || payloadSize() < 0) {
+                throw damaged(null);
+            }
             byte[] bytes = record.array();
             hash.update(bytes, 0, 16)
                     .update(bytes, 18, subjectSize())

@@ -13,6 +13,12 @@ final class EntryArchive implements BackupReader.Archive {
     private static final int MAX_NAME = 1 << 20;
     private static final int MAX_CONTENT = 96 << 20;
 
+    private final KeptBytes kept;
+
+    EntryArchive(KeptBytes kept) {
+        this.kept = kept;
+    }
+
     /** One entry; the end has an empty name. */
     private record Entry(Bytes name, long timeNanos, long sequence, Bytes headers, Bytes payload) {
         boolean isEnd() {
@@ -29,6 +35,7 @@ final class EntryArchive implements BackupReader.Archive {
         Bytes state = begin(in);
         for (Entry entry = next(in); !entry.isEnd(); entry = next(in)) {
             if (entry.sequence() == 0) {
+                kept.add((long) entry.name().size() + entry.payload().size());
                 consumers.add(consumer(entry, count));
             } else {
                 if (entry.sequence() <= last) {

@@ -6,12 +6,21 @@ import java.util.Map;
 
 /** Sequences of deleted messages, which may lie far apart: a bit each, in pages. One owner at a time. */
 final class SequenceSet {
-    private static final int PAGE_BITS = 16;
+    private static final int PAGE_BITS = 10;
     private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
 
     private final Map<Long, BitSet> pages = new HashMap<>();
 
-    void add(long sequence) {
+    private final KeptBytes kept;
+
+    SequenceSet(KeptBytes kept) {
+        this.kept = kept;
+    }
+
+    void add(long sequence) throws BackupException {
+        if (!pages.containsKey(sequence >>> PAGE_BITS)) {
+            kept.add((IN_PAGE + 1) / Byte.SIZE);
+        }
         pages.computeIfAbsent(sequence >>> PAGE_BITS, page -> new BitSet()).set((int) sequence & IN_PAGE);
     }
 

@@ -96,6 +96,14 @@ class BackupReaderTest {
         assertThatThrownBy(reader::check).hasMessage("stream names do not match");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
+    void refusesWhatItHasNoMemoryFor(String resource) throws IOException {
+        BackupReader reader = BackupReader.open(write(resource(resource)), "S", 0, new KeptBytes(300));
+
+        assertThatThrownBy(reader::check).hasMessageContaining("more memory");
+    }
+
     private boolean isTaken(byte[] content) throws IOException {
         try {
             BackupReader.open(write(content), "S", 0).check();
@@ -129,7 +137,7 @@ class BackupReaderTest {
         return Files.write(directory.resolve("backup"), content);
     }
 
-    private static byte[] resource(String name) throws IOException {
+    static byte[] resource(String name) throws IOException {
         try (InputStream in = Objects.requireNonNull(BackupReaderTest.class.getResourceAsStream("/backup/" + name))) {
             return in.readAllBytes();
         }
