@@ -68,7 +68,7 @@ class ProgramTest {
 
     @Test
     void aRunningServerReopensItsLogReadsItsConfigurationAndShowsItsThreads() throws Exception {
-        Process server = program.start(output, "nats-server", flags());
+        Process server = program.startInBackground(output, "nats-server", flags());
         Program.awaitText(log, "Server is ready");
 
         assertThat(pidFile()).hasContent(Long.toString(server.pid()));

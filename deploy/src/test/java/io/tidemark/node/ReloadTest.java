@@ -125,6 +125,27 @@ class ReloadTest {
         assertThat(node.get("jsz?accounts=1").body()).contains("\"name\": \"C\"");
     }
 
+    @Test
+    void anAccountMayRequireMaxBytes() throws IOException {
+        assertThat(node.reload("jetstream: enabled", "jetstream { max_bytes_required: true }"))
+                .isEmpty();
+
+        try (RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
+            assertThat(client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}"))
+                    .contains("\"err_code\":10113");
+        }
+    }
+
+    @Test
+    void aUserIsToldItsPermissions() throws IOException {
+        assertThat(node.reload("user: b,", "user: b, permissions { publish { deny: secret } },"))
+                .isEmpty();
+
+        try (RawClient client = node.connect(RunningNode.WITHOUT)) {
+            assertThat(client.request("$SYS.REQ.USER.INFO", "")).contains("\"deny\":[\"secret\"]");
+        }
+    }
+
     private NodeConfig leafOf(String hub) throws IOException {
         Path file = Files.writeString(directory.resolve("leaf.conf"), "leafnodes { remotes: [ { " + hub + " } ] }\n");
         return NodeConfig.read(CommandLine.parse("-c", file.toString()), Map.of(), NodeConfig.Defaults.ORIGINAL);

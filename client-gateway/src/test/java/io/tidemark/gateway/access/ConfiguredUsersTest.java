@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.tidemark.gateway.access.AuthConfig.Login;
 import io.tidemark.gateway.wire.ConnectOptions.Credentials;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ConfiguredUsersTest {
@@ -99,5 +102,31 @@ class ConfiguredUsersTest {
         assertThat(users.anonymous(ConnectionType.WEBSOCKET)).hasValue(ALICE);
         assertThat(users.anonymous(ConnectionType.STANDARD)).isEmpty();
         assertThat(judge(config, user("", ""))).isCompletedWithValue(Verdict.VIOLATION);
+    }
+
+    @Test
+    void aKeyGetsInBySigningTheNonce() {
+        SigningKey key = SigningKey.of(Nkeys.Kind.USER);
+        AuthConfig config = new AuthConfig(
+                Map.of(), Map.of(key.publicKey(), new Login("", ALICE)), "", "", "$SYS", false, Map.of());
+        String signature = Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(key.sign("nonce".getBytes(StandardCharsets.US_ASCII)));
+        Credentials signed = new Credentials("", "", "", key.publicKey(), "", signature);
+        Function<String, Verdict> byNonce = nonce -> new ConfiguredUsers(config, passwords)
+                .judge(new Presented(signed, nonce, List.of(), false, ConnectionType.STANDARD))
+                .join();
+
+        assertThat(byNonce.apply("nonce")).isEqualTo(new Verdict.Admitted(ALICE));
+        assertThat(byNonce.apply("another")).isEqualTo(Verdict.VIOLATION);
+    }
+
+    @Test
+    void aJwtOrKeyThatNobodyAsksForCountsAsNoCredentials() {
+        AuthConfig config =
+                AuthConfig.of(Map.of("alice", new Login("p", ALICE))).withNoAuthUser("alice");
+
+        assertThat(judge(config, new Credentials("", "", "", "UKEY", "eyJ", "signed")))
+                .isCompletedWithValue(new Verdict.Admitted(ALICE));
     }
 }

@@ -1,8 +1,11 @@
 package io.tidemark.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A file in which something went wrong is read, or refused with what is wrong: by nothing else, and soon. */
 class ConfigFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 500);
+    private static final long MAX_BYTES = 16 << 20;
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final List<String> PIECES = List.of(
             "{",
             "}",
@@ -87,8 +92,23 @@ class ConfigFuzzTest {
         for (int i = 0; i < INPUTS; i++) {
             String text = damaged(random);
             assertTimeoutPreemptively(
-                    Duration.ofSeconds(60), () -> read(text), () -> "seed " + seed + ", takes too long:\n" + text);
+                    Duration.ofSeconds(60),
+                    () -> readWithinBound(text),
+                    () -> "seed " + seed + ", takes too long:\n" + text);
         }
+    }
+
+    /** Measures a second time where it takes much: the classes that the first reading loads don't count. */
+    private void readWithinBound(String text) throws IOException {
+        if (allocated(text) > MAX_BYTES) {
+            assertThat(allocated(text)).as("bytes for %s", text).isLessThan(MAX_BYTES);
+        }
+    }
+
+    private long allocated(String text) throws IOException {
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        read(text);
+        return THREADS.getCurrentThreadAllocatedBytes() - before;
     }
 
     private void read(String text) throws IOException {

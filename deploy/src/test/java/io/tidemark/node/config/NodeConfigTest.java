@@ -403,4 +403,10 @@ class NodeConfigTest {
         assertThatThrownBy(() -> read("leafnodes { remotes: [ { url: \"ws://hub\" } ] }"))
                 .hasMessageContaining("not supported yet");
     }
+
+    @Test
+    void aNoAuthUserMustBeOneOfTheUsers() {
+        assertThatThrownBy(() -> read("authorization { users: [{user: a, password: b}] }\nno_auth_user: c"))
+                .hasMessageContaining("no_auth_user: \"c\"");
+    }
 }
