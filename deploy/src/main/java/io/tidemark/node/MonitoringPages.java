@@ -8,6 +8,7 @@ import io.tidemark.storage.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +52,15 @@ final class MonitoringPages {
         pages.put("gatewayz", (json, query) -> cluster.gatewayz(json));
     }
 
-    void register(Monitoring monitoring) {
+    /** {@code /varz} waits for {@code opened}: scripts connect as soon as that page answers. */
+    void register(Monitoring monitoring, CompletableFuture<?> opened) {
         monitoring.add("/", query -> new Answer(200, "text/html; charset=utf-8", index()));
-        pages.forEach((name, page) ->
-                monitoring.add("/" + name, query -> Answer.json(Json.pretty(json -> page.write(json, query)))));
+        pages.forEach((name, page) -> monitoring.add("/" + name, query -> {
+            if (name.equals("varz")) {
+                opened.join();
+            }
+            return Answer.json(Json.pretty(json -> page.write(json, query)));
+        }));
         Page subscriptions = page("subsz");
         monitoring.add("/subscriptionsz", query -> Answer.json(Json.pretty(json -> subscriptions.write(json, query))));
         monitoring.add("/raftz", raft::answer);

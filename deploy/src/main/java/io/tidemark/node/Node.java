@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +36,9 @@ final class Node implements AutoCloseable {
 
     /** Longer than an election takes on a busy machine. */
     private static final Duration STREAMS_PATIENCE = Duration.ofSeconds(10);
+
+    /** A start that takes longer is shown by {@code /varz} while it lasts. */
+    static final Duration USUAL_START = Duration.ofSeconds(5);
 
     private static final int MAX_PORT = 65_535;
 
@@ -57,7 +62,7 @@ final class Node implements AutoCloseable {
     private final Gateway gateway;
     private final @Nullable Backend backend;
     private final Readiness readiness = new Readiness();
-    private @Nullable Monitoring monitoring;
+    private volatile @Nullable Monitoring monitoring;
     private @Nullable PortsFile portsFile;
     private int clientPort;
     private int webSocketPort;
@@ -90,6 +95,8 @@ final class Node implements AutoCloseable {
         AccountTraffic use = new AccountTraffic(gateway.sessions());
         MonitoringPages pages = new MonitoringPages(
                 this::config, () -> loadedAt, facts, gateway, access, use, this::backend, () -> monitoring);
+        CompletableFuture<Boolean> opened = new CompletableFuture<Boolean>()
+                .completeOnTimeout(false, USUAL_START.toMillis(), TimeUnit.MILLISECONDS);
         NodeConfig.Listen monitor = config.monitor();
         if (monitor != null) {
             monitoring = new Monitoring(
@@ -99,7 +106,7 @@ final class Node implements AutoCloseable {
                     config.encryption().monitor()
                             ? GatewaySettings.tls(config.encryption().tls())
                             : null);
-            pages.register(monitoring);
+            pages.register(monitoring, opened);
             monitoring.start();
         }
         if (config.jetStream().enabled()) {
@@ -127,6 +134,7 @@ final class Node implements AutoCloseable {
         if (backend != null) {
             backend.opened(clientPort, webSocketPort);
         }
+        opened.complete(true);
         announceDoors(ports);
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
         if (leafNodes != null) {
@@ -148,6 +156,12 @@ final class Node implements AutoCloseable {
 
     int clientPort() {
         return clientPort;
+    }
+
+    /** 0 while no pages are served. Any thread. */
+    int monitorPort() {
+        Monitoring pages = monitoring;
+        return pages == null ? 0 : pages.port();
     }
 
     int webSocketPort() {
@@ -382,7 +396,7 @@ final class Node implements AutoCloseable {
                             config.client().host() + ":" + clientPort,
                             monitoring == null || config.monitor() == null
                                     ? ""
-                                    : config.monitor().host() + ":" + monitoring.port(),
+                                    : config.monitor().host() + ":" + monitorPort(),
                             backend == null ? "" : backend.routeListener(),
                             webSocketListener(),
                             leafNodeListener));

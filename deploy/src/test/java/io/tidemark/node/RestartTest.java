@@ -1,12 +1,20 @@
 package io.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.tidemark.node.config.CommandLine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +53,28 @@ class RestartTest {
                         .contains("\"status\":\"ok\"");
                 assertThat(probe.request("$SYS.REQ.SERVER.PING.HEALTHZ", "")).contains("meta leader");
             }
+        }
+    }
+
+    @Test
+    void varzAnswersOnceClientsAreLetIn() throws Exception {
+        CommandLine line =
+                CommandLine.parse("-a", "127.0.0.1", "-p", "-1", "-m", "-1", "-js", "-sd", directory.toString());
+        HttpClient http = HttpClient.newHttpClient();
+        try (Node node = new Node(Main.read(line), () -> Main.read(line))) {
+            long began = System.nanoTime();
+            CompletableFuture<Void> start = CompletableFuture.runAsync(node::start);
+            await().atMost(Program.PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> node.monitorPort() > 0);
+
+            URI uri = URI.create("http://127.0.0.1:" + node.monitorPort() + "/varz");
+            String page = http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            boolean isSlowStart = System.nanoTime() - began >= Node.USUAL_START.toNanos();
+            start.join();
+
+            assertThat(isSlowStart || page.contains("\"port\": " + node.clientPort()))
+                    .as(page)
+                    .isTrue();
         }
     }
 }

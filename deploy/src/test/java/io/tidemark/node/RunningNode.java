@@ -27,26 +27,22 @@ final class RunningNode implements AutoCloseable {
 
     RunningNode(Path directory) throws IOException {
         file = directory.resolve("node.conf");
-        Path ports = Files.createDirectories(directory.resolve("ports"));
+
         Files.writeString(file, """
             server_name: n1
             listen: "127.0.0.1:-1"
             http: "127.0.0.1:-1"
-            ports_file_dir: "%s"
             jetstream { store_dir: "%s" }
             accounts {
               $SYS { users: [{user: sys, password: pw}] }
               A { jetstream: enabled, users: [{user: a, password: pw}] }
               B { users: [{user: b, password: pw}] }
             }
-            """.formatted(ports, directory.resolve("data")));
+            """.formatted(directory.resolve("data")));
         CommandLine line = CommandLine.parse(new String[] {"-c", file.toString()});
         node = new Node(read(line), () -> read(line));
         node.start();
-        try (var written = Files.list(ports)) {
-            String found = Files.readString(written.findFirst().orElseThrow());
-            monitorPort = Integer.parseInt(found.replaceAll("(?s).*\"monitoring\":\\[\"http://[^:]*:([0-9]+).*", "$1"));
-        }
+        monitorPort = node.monitorPort();
     }
 
     private static NodeConfig read(CommandLine line) {
