@@ -165,7 +165,7 @@ final class Backend implements AutoCloseable {
     void reload(NodeConfig next) {
         config = next;
         advertise();
-        store().ifPresent(stack -> stack.accounts().update(next.authorization()));
+        store().ifPresent(stack -> stack.reload(next, facts, addresses));
         NodeConfig.Cluster cluster = next.cluster();
         if (routes != null && cluster != null) {
             routes.seeds(cluster.routes());

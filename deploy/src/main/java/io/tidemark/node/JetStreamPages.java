@@ -20,6 +20,7 @@ import io.tidemark.storage.View;
 import io.tidemark.stream.command.StreamRequest.DescribeConsumers;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatuses;
+import io.tidemark.stream.model.StoreLimits;
 import io.tidemark.stream.model.StreamConfig.Storage;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.state.StreamReader;
@@ -118,8 +119,9 @@ final class JetStreamPages {
     }
 
     private void storeConfig(Json json) {
-        json.number("max_memory", facts.maxMemory())
-                .number("max_storage", facts.maxStorage())
+        StoreLimits limits = facts.storeLimits(config.get().jetStream());
+        json.number("max_memory", limits.memoryBytes())
+                .number("max_storage", limits.fileBytes())
                 .text("store_dir", config.get().jetStream().storeDirectory().toString())
                 .number("sync_interval", 0)
                 .flag("sync_always", true)

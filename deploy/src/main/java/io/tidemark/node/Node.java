@@ -117,7 +117,7 @@ final class Node implements AutoCloseable {
         if (backend != null) {
             backend.start();
         }
-        system.start(config, facts, gateway, use, pages, this::reload);
+        system.start(this::config, facts, gateway, use, pages, this::reload);
         if (backend != null) {
             readiness.await(backend::missingNeighbours, NEIGHBOURS_PATIENCE);
             readiness.await(backend::missingStreams, STREAMS_PATIENCE);

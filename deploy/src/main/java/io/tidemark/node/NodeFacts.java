@@ -3,6 +3,7 @@ package io.tidemark.node;
 import io.tidemark.gateway.access.ExchangeKey;
 import io.tidemark.gateway.access.SigningKey;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.stream.model.StoreLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,12 @@ record NodeFacts(
                 config.authorization().users().stream()
                         .anyMatch(user ->
                                 !user.password().isEmpty() && !user.password().matches("^\\$2[abxy]\\$\\d{2}\\$.*")));
+    }
+
+    /** What the node may store: as configured now, else as the machine allowed at the start. */
+    StoreLimits storeLimits(NodeConfig.JetStream now) {
+        return new StoreLimits(
+                now.maxMemory() < 0 ? maxMemory : now.maxMemory(), now.maxFile() < 0 ? maxStorage : now.maxFile());
     }
 
     String serverId() {

@@ -58,7 +58,42 @@ final class Reload {
         fixed("SystemAccount", config -> config.authorization().systemAccount());
         fixed("TrustedOperators", Reload::trust);
         fixed("Cluster", Reload::fixedOfCluster);
-        fixed("JetStream", NodeConfig::jetStream);
+        fixed("JetStream", Reload::fixedOfStore);
+        onlyRaised(
+                "JetStreamMaxMemory",
+                present.jetStream().maxMemory(),
+                next.jetStream().maxMemory());
+        onlyRaised(
+                "JetStreamMaxStore",
+                present.jetStream().maxFile(),
+                next.jetStream().maxFile());
+    }
+
+    /** Streams may have reserved all of the old limit; one that wasn't configured is -1, and depends on the machine. */
+    private void onlyRaised(String field, long old, long wanted) {
+        if (wanted != old && (old < 0 || wanted < old)) {
+            refused.add(field + ": old=" + old + ", new=" + wanted);
+        }
+    }
+
+    private static NodeConfig.JetStream fixedOfStore(NodeConfig config) {
+        NodeConfig.JetStream all = config.jetStream();
+        return new NodeConfig.JetStream(
+                all.enabled(),
+                all.storeDirectory(),
+                all.temporaryStore(),
+                -1,
+                -1,
+                all.strict(),
+                all.maxAckPending(),
+                all.maxRequestBatch(),
+                all.duplicateWindow(),
+                all.domain(),
+                List.of(),
+                all.uniqueTag(),
+                all.maxBufferedMessages(),
+                all.maxBufferedBytes(),
+                all.maxRequests());
     }
 
     /** The operators and their resolver, without what the configuration says of single accounts. */
@@ -155,6 +190,9 @@ final class Reload {
                 "cluster routes",
                 config ->
                         config.cluster() == null ? List.of() : config.cluster().routes());
+        changed("max_memory_store", config -> config.jetStream().maxMemory());
+        changed("max_file_store", config -> config.jetStream().maxFile());
+        changed("server_tags", config -> config.jetStream().tags());
         changed("client_advertise", NodeConfig::clientAdvertise);
         changed(
                 "cluster no_advertise",

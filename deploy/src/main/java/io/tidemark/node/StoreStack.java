@@ -86,7 +86,7 @@ final class StoreStack implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("timer"));
     private final ExecutorService streamThreads =
             Executors.newFixedThreadPool(STREAM_THREADS, DaemonThreads.numbered("streams"));
-    private final NodeConfig config;
+    private volatile NodeConfig config;
     private final ConfiguredAccounts accounts;
     private final StoreDirectory directory;
     private final RocksStore store;
@@ -423,6 +423,14 @@ final class StoreStack implements AutoCloseable {
                 configuredLimits(),
                 config.jetStream().tags(),
                 capacity());
+    }
+
+    /** From here on there are these accounts, limits and tags. */
+    void reload(NodeConfig next, NodeFacts facts, NodeAddresses addresses) {
+        config = next;
+        accounts.update(next.authorization());
+        groups.limits(facts.storeLimits(next.jetStream()));
+        membership.reconfigure(setup(addresses));
     }
 
     ConfiguredAccounts accounts() {

@@ -40,12 +40,13 @@ final class SystemAccount implements SessionListener, AutoCloseable {
 
     /** From here on the node is heard there. {@code reload} reads the configuration again, and says what is wrong with it. */
     void start(
-            NodeConfig config,
+            Supplier<NodeConfig> configured,
             NodeFacts facts,
             Gateway gateway,
             AccountTraffic use,
             MonitoringPages pages,
             Supplier<Optional<String>> reload) {
+        NodeConfig config = configured.get();
         NodeConfig.Cluster cluster = config.cluster();
         ServerIdentity server = new ServerIdentity(
                 facts.serverName(),
@@ -53,8 +54,12 @@ final class SystemAccount implements SessionListener, AutoCloseable {
                 config.client().host(),
                 cluster == null ? "" : cluster.name(),
                 config.jetStream().domain());
-        SystemMessages messages =
-                new SystemMessages(gateway, server, config.authorization().systemAccount(), config.jetStream(), use);
+        SystemMessages messages = new SystemMessages(
+                gateway,
+                server,
+                config.authorization().systemAccount(),
+                () -> configured.get().jetStream(),
+                use);
         SystemRequests requests = new SystemRequests(gateway, messages, pages, threads, reload);
         SystemEvents events = new SystemEvents(messages, use);
         requests.start();

@@ -24,7 +24,7 @@ final class SystemMessages {
     private final Gateway gateway;
     private final ServerIdentity server;
     private final String account;
-    private final NodeConfig.JetStream jetStream;
+    private final Supplier<NodeConfig.JetStream> jetStream;
     private final AccountTraffic use;
     private final AtomicLong sequence = new AtomicLong();
 
@@ -32,7 +32,7 @@ final class SystemMessages {
             Gateway gateway,
             ServerIdentity server,
             String account,
-            NodeConfig.JetStream jetStream,
+            Supplier<NodeConfig.JetStream> jetStream,
             AccountTraffic use) {
         this.gateway = gateway;
         this.server = server;
@@ -60,8 +60,8 @@ final class SystemMessages {
 
     /** The fields that name this server. */
     void server(Json json) {
-        server.write(json, jetStream.enabled(), sequence.incrementAndGet(), nowNanos());
-        json.textsIfAny("tags", jetStream.tags());
+        server.write(json, jetStream.get().enabled(), sequence.incrementAndGet(), nowNanos());
+        json.textsIfAny("tags", jetStream.get().tags());
     }
 
     /** The shortest answer there is: which server this is. */
@@ -77,7 +77,7 @@ final class SystemMessages {
                 && fits(options.get("host"), server.host(), isExact)
                 && fits(options.get("cluster"), server.clusterName(), isExact)
                 && fits(options.get("domain"), server.domain(), true)
-                && tags.stream().allMatch(tag -> jetStream.tags().contains(tag.toLowerCase(Locale.ROOT)));
+                && tags.stream().allMatch(tag -> jetStream.get().tags().contains(tag.toLowerCase(Locale.ROOT)));
     }
 
     private static boolean fits(@org.jspecify.annotations.Nullable String wanted, String is, boolean isExact) {

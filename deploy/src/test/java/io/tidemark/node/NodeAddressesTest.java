@@ -2,7 +2,9 @@ package io.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.meta.founding.Announcement;
 import io.tidemark.node.config.CommandLine;
+import io.tidemark.raft.PeerId;
 import org.junit.jupiter.api.Test;
 
 /** Which of its addresses a node tells others that was told none. */
@@ -23,5 +25,14 @@ class NodeAddressesTest {
     @Test
     void nodesOfOneMachineMeetOnItsLoopback() {
         assertThat(hostWith("nats://127.0.0.1:6222,nats://127.0.0.1:6223")).isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void anAdvertisedClientAddressStaysWhereTheHostOfRoutesIsCorrected() {
+        Announcement said = new Announcement(
+                new PeerId("a", "1"), "", Announcement.Standing.MEMBER, "", "", "", "guess:6222", "", 0);
+
+        assertThat(said.from("", "public:4222").at("seen").clientAddress()).isEqualTo("public:4222");
+        assertThat(said.from("", "guess:4222").at("seen").clientAddress()).isEqualTo("seen:4222");
     }
 }

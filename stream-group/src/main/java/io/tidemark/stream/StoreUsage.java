@@ -32,7 +32,7 @@ final class StoreUsage {
     private static final long SUM_NANOS = 1_000_000_000L;
     private static final long SAY_NANOS = 10_000_000_000L;
 
-    private final StoreLimits limits;
+    private StoreLimits limits;
     private final BooleanSupplier diskFull;
     private final AccountRoom accounts;
     private final Collection<HostedGroup> groups;
@@ -159,6 +159,10 @@ final class StoreUsage {
                 group -> group.held().values().forEach(held -> used.merge(held.storage(), held.bytes(), Long::sum)));
         hasSummed = true;
         summedAtNanos = now;
+    }
+
+    synchronized void limits(StoreLimits changed) {
+        limits = changed;
     }
 
     private void say(Storage storage, long now) {

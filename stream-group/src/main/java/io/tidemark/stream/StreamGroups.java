@@ -246,6 +246,11 @@ public final class StreamGroups implements LocalStreams {
         return byStream.containsKey(stream);
     }
 
+    /** From here on the streams of this node may hold this much. */
+    public void limits(StoreLimits limits) {
+        usage.limits(limits);
+    }
+
     /** How many bytes this node's replica of the stream holds; empty where there is none, or nobody knows yet. */
     public OptionalLong held(int stream) {
         HostedGroup hosted = byStream.get(stream);

@@ -34,7 +34,7 @@ public record Announcement(
                 id, saidBy, standing, clusterId, waitsFor, raftAddress, routeAddress, clientsAt, featureLevel);
     }
 
-    /** The same with another host in all addresses. */
+    /** The same with another host in all addresses, but for a client address that has a host of its own. */
     public Announcement at(String host) {
         return new Announcement(
                 id,
@@ -44,8 +44,12 @@ public record Announcement(
                 waitsFor,
                 at(host, raftAddress),
                 at(host, routeAddress),
-                at(host, clientAddress),
+                hostOf(clientAddress).equals(hostOf(routeAddress)) ? at(host, clientAddress) : clientAddress,
                 featureLevel);
+    }
+
+    private static String hostOf(String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
     private static String at(String host, String address) {

@@ -35,7 +35,7 @@ public final class Membership {
     private static final long TICK_MILLIS = 500;
 
     private final NodeIdentity identity;
-    private final Setup setup;
+    private Setup setup;
     private final MetaGroup meta;
     private final GroupHost host;
     private final Neighbours neighbours;
@@ -132,6 +132,11 @@ public final class Membership {
         meta.watch(image -> step());
         thread.scheduleWithFixedDelay(this::step, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         return joined;
+    }
+
+    /** Any thread. The node's entry follows the changed configuration with the next tick. */
+    public void reconfigure(Setup changed) {
+        thread.execute(() -> setup = changed);
     }
 
     public void stop() {
