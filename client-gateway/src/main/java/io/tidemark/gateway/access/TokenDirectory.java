@@ -1,5 +1,6 @@
 package io.tidemark.gateway.access;
 
+import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -122,9 +123,7 @@ public final class TokenDirectory implements AccountTokens {
             return false;
         }
         try {
-            Path fresh = Files.createTempFile(directory, jwt.subject(), ".new");
-            Files.writeString(fresh, token);
-            Files.move(fresh, file(jwt.subject()), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.write(file(jwt.subject()), token);
             return true;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -139,6 +138,7 @@ public final class TokenDirectory implements AccountTokens {
         }
         try {
             Files.move(file, deleted(account), StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.sync(directory);
             return true;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
