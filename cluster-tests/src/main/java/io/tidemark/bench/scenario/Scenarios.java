@@ -51,6 +51,7 @@ public final class Scenarios {
                         3,
                         1000,
                         Creation.CONSUMERS),
+                warm("bucket-life", "create an R3 bucket, put 20 keys, remove it", 3, 8000, BucketLives::run),
                 warm("r3-streams-100", "R3: publish to 100 streams in turn", 3, 4, new Publish(3, 100, asked)),
                 cold("idle-100", "100 empty R3 streams that nobody uses", 3, 2000, new Idle(100)),
                 cold("leader-loss", "R3: publish 2000 a second while the leader is killed", 3, 10, LeaderLoss::run),
