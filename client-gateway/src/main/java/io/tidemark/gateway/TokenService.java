@@ -31,6 +31,9 @@ final class TokenService {
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("account-tokens"));
 
+    /** A cache removes tokens once in each round in which a full node answers: they can be had again. */
+    private boolean isTrimDue;
+
     /** {@code isCache}: the node keeps the tokens that it has up to date, and asks for no others. */
     TokenService(String systemAccount, TokenRequests requests, SubjectRouter router, Outbox outbox, boolean isCache) {
         this.isCache = isCache;
@@ -44,9 +47,20 @@ final class TokenService {
         InternalSubscriber subscriber = new InternalSubscriber(router, request -> later(() -> answer(request)));
         (isCache ? TokenRequests.CHANGES : TokenRequests.SUBJECTS)
                 .forEach(subject -> subscriber.subscribe(systemAccount, subject));
-        new InternalSubscriber(router, token -> later(() -> requests.take(token.payload())))
-                .subscribe(systemAccount, inbox);
+        new InternalSubscriber(router, token -> later(() -> take(token.payload()))).subscribe(systemAccount, inbox);
         compareIn(1);
+    }
+
+    private void take(Bytes token) {
+        try {
+            requests.take(token);
+            if (isTrimDue) {
+                isTrimDue = false;
+                requests.trim();
+            }
+        } catch (RuntimeException failed) {
+            LOG.error("the accounts' tokens can't be brought up to date", failed);
+        }
     }
 
     private void later(Runnable work) {
@@ -80,8 +94,8 @@ final class TokenService {
     private void compare() {
         try {
             if (isCache) {
-                requests.trim();
                 requests.storedAccounts().forEach(account -> ask(TokenRequests.lookUpSubject(account), Bytes.EMPTY));
+                isTrimDue = true;
             } else {
                 ask(TokenRequests.PACK, requests.digest());
             }

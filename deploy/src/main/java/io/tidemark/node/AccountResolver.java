@@ -15,7 +15,6 @@ import io.tidemark.storage.Bytes;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +48,6 @@ final class AccountResolver {
             directory = hasDirectory ? new TokenDirectory(Path.of(resolver.place()), resolver.bounds()) : null;
             if (directory != null) {
                 preloaded.keySet().forEach(directory::keep);
-                directory.trim(Instant.now());
             }
             AccountTokens here = directory == null ? configured : directory.or(configured);
             accounts = SignedAccounts.of(

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,6 +37,7 @@ final class Monitoring implements AutoCloseable {
     private final String basePath;
     private final Map<String, Page> pages = new HashMap<>();
     private final Map<String, LongAdder> requests = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<?>> held = new HashMap<>();
     private final PageThreads pageThreads;
 
     /** They read requests, and answer {@code /healthz} themselves: whoever asks that must not wait for others' pages. */
@@ -169,6 +171,11 @@ final class Monitoring implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
+    /** Requests for the page wait until then, without a thread. Before the start. */
+    void hold(String path, CompletableFuture<?> until) {
+        held.put(basePath + path, until);
+    }
+
     @Override
     public void close() {
         server.stop(0);
@@ -180,6 +187,15 @@ final class Monitoring implements AutoCloseable {
             respond(exchange, answer(exchange));
             return;
         }
+        CompletableFuture<?> until = held.get(exchange.getRequestURI().getPath());
+        if (until == null) {
+            build(exchange);
+        } else {
+            until.thenRun(() -> build(exchange));
+        }
+    }
+
+    private void build(HttpExchange exchange) {
         try {
             pageThreads.execute(() -> respond(exchange, answer(exchange)));
         } catch (RejectedExecutionException busy) {

@@ -55,12 +55,9 @@ final class MonitoringPages {
     /** {@code /varz} waits for {@code opened}: scripts connect as soon as that page answers. */
     void register(Monitoring monitoring, CompletableFuture<?> opened) {
         monitoring.add("/", query -> new Answer(200, "text/html; charset=utf-8", index()));
-        pages.forEach((name, page) -> monitoring.add("/" + name, query -> {
-            if (name.equals("varz")) {
-                opened.join();
-            }
-            return Answer.json(Json.pretty(json -> page.write(json, query)));
-        }));
+        pages.forEach((name, page) ->
+                monitoring.add("/" + name, query -> Answer.json(Json.pretty(json -> page.write(json, query)))));
+        monitoring.hold("/varz", opened);
         Page subscriptions = page("subsz");
         monitoring.add("/subscriptionsz", query -> Answer.json(Json.pretty(json -> subscriptions.write(json, query))));
         monitoring.add("/raftz", raft::answer);

@@ -1,6 +1,7 @@
 package io.tidemark.meta.founding;
 
 import io.tidemark.raft.PeerId;
+import java.util.List;
 
 /**
  * What a node says of itself to its neighbours.
@@ -44,8 +45,12 @@ public record Announcement(
                 waitsFor,
                 at(host, raftAddress),
                 at(host, routeAddress),
-                hostOf(clientAddress).equals(hostOf(routeAddress)) ? at(host, clientAddress) : clientAddress,
+                hasOwnClientHost() ? clientAddress : at(host, clientAddress),
                 featureLevel);
+    }
+
+    private boolean hasOwnClientHost() {
+        return !List.of("", "0.0.0.0", "[::]", hostOf(routeAddress)).contains(hostOf(clientAddress));
     }
 
     private static String hostOf(String address) {
