@@ -465,6 +465,9 @@ final class Appender {
         if (batchesExpireAt != Long.MAX_VALUE) {
             effects.add(new StreamEffect.DueAt(content.stream, batchesExpireAt));
         }
+        if (!content.totals.knowsDoomed && content.follows(Rules.FORMAT_6)) {
+            new Unfinished(content, position, batch, effects).showDoomed();
+        }
         content.totals.write(batch, content.stream);
     }
 

@@ -93,7 +93,7 @@ final class Consumers {
         raiseRevision(command.metaRevision(), batch);
         ConsumerState state = byId.get(command.consumerId());
         if (state == null) {
-            state = create(command, reader);
+            state = create(command, rules.get().isAtLeast(Rules.FORMAT_6) ? reader.hidingDoomed() : reader);
             byId.put(command.consumerId(), state);
             sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
             state.showIn(awaiting);
@@ -165,12 +165,6 @@ final class Consumers {
             StreamTables.deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
             givenUp.forget(batch, state.id());
             effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
-            if (SourcingConsumer.isOne(state.config())
-                    && !byId.isEmpty()
-                    && rules.get().isAtLeast(Rules.FORMAT_6)) {
-                FinishedJobs.begin(batch, stream, state);
-                effects.add(new StreamEffect.FreeNeeded(stream));
-            }
         }
         return new StreamReply.Done();
     }

@@ -35,8 +35,7 @@ final class Counters {
     /** The subject's value; null where its last message doesn't hold one. */
     static @Nullable BigInteger value(StreamContent content, Reads reads, Touched subject) {
         if (subject.counter == null) {
-            SubjectSummary written = subject.written;
-            StoredMessage last = written == null ? null : content.blocks.find(reads, written.last.sequence());
+            StoredMessage last = subject.lastWritten == 0 ? null : content.blocks.find(reads, subject.lastWritten);
             subject.counter = last == null ? BigInteger.ZERO : sum(last.payload());
             String sources = last == null ? null : HeaderBlock.value(last.headers(), CounterSources.HEADER);
             subject.counterSources = sources == null ? "" : sources;

@@ -61,7 +61,7 @@ final class Cut {
         long excessMessages = Limits.excessMessages(limits, totals);
         long excessBytes = Limits.excessBytes(limits, totals);
         if (limits.discard() == Discard.OLD
-                && !content.isRemoving
+                && !content.defersDiscarding()
                 && isWorthIt(
                         1,
                         info -> messages + info.live() <= excessMessages || bytes + info.liveBytes() <= excessBytes)) {
@@ -88,7 +88,7 @@ final class Cut {
             return false;
         }
         measure(goes);
-        return !isLittle(messages, bytes, commands) && !sweep.isRepairing();
+        return !isLittle(messages, bytes, commands) && !totals.hasWrongBounds;
     }
 
     private long cut(Cause cause) {

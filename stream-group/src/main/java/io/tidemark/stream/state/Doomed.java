@@ -29,15 +29,17 @@ public final class Doomed {
 
     private record Reach(SubjectFilter filter, long before) {}
 
-    Doomed(Reads reads, int stream, Totals totals) {
+    Doomed(Reads reads, int stream, Totals totals, boolean mayBeAny) {
         this.reads = reads;
         this.stream = stream;
         this.totals = totals;
-        List<Purge> left = totals.holdsDoomed ? Unfinished.purges(reads, stream) : List.of();
-        purges = left.stream()
-                .map(purge -> new Reach(SubjectFilter.of(purge.filter()), purge.beforeSequence()))
-                .toList();
-        Configure limited = totals.holdsDoomed && Unfinished.limitsSubjects(reads, stream)
+        List<Purge> left = mayBeAny ? Unfinished.purges(reads, stream) : List.of();
+        purges = left.isEmpty()
+                ? List.of()
+                : left.stream()
+                        .map(purge -> new Reach(SubjectFilter.of(purge.filter()), purge.beforeSequence()))
+                        .toList();
+        Configure limited = mayBeAny && Unfinished.limitsSubjects(reads, stream)
                 ? ReplicatedStream.configured(reads, stream)
                 : null;
         perSubject = limited == null ? 0 : Math.max(0, limited.config().limits().maxMessagesPerSubject());
@@ -52,15 +54,45 @@ public final class Doomed {
     }
 
     boolean includes(String subject, long sequence) {
-        for (Reach purge : purges) {
-            if (sequence < purge.before && purge.filter.matches(subject)) {
-                return true;
-            }
+        if (isPurged(subject, sequence)) {
+            return true;
         }
         if (oldestKept.size() > MAX_REMEMBERED) {
             oldestKept.clear();
         }
         return perSubject > 0 && sequence < oldestKept.computeIfAbsent(subject, this::findOldestKept);
+    }
+
+    /** Whether a subject's newest message is doomed, and so all of them. A limit spares the newest. */
+    boolean includesAll(Bytes subject, SubjectSummary summary) {
+        return !purges.isEmpty() && isPurged(subject.utf8(), summary.last.sequence());
+    }
+
+    /** How many of a subject's messages no purge takes, up to {@code most}. */
+    long unpurged(Bytes subject, SubjectSummary summary, long most) {
+        String name = subject.utf8();
+        if (!isPurged(name, summary.firstBound)) {
+            return Math.min(summary.count, most);
+        }
+        long[] count = {0};
+        SubjectIndex.newest(
+                reads,
+                stream,
+                totals,
+                subject,
+                summary,
+                totals.lastSequence,
+                sequence -> !isPurged(name, sequence) && ++count[0] < most);
+        return count[0];
+    }
+
+    private boolean isPurged(String subject, long sequence) {
+        for (Reach purge : purges) {
+            if (sequence < purge.before && purge.filter.matches(subject)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long findOldestKept(String subject) {
@@ -74,7 +106,8 @@ public final class Doomed {
             kept.accept(sequence);
             return kept.getCount() < perSubject;
         });
-        return kept.getMin();
+        // Behind a cut, the summary counts more than is found.
+        return kept.getCount() < perSubject ? 0 : kept.getMin();
     }
 
     /** The cursor's other messages. */

@@ -67,7 +67,7 @@ final class DueWork {
 
     private void publish(long sequence, MessageBlock.Builder into) {
         StoredMessage schedule = content.blocks.find(batch, sequence);
-        if (schedule != null) {
+        if (schedule != null && !content.doomed(batch).includes(schedule)) {
             long next = Schedules.fire(content, batch, position.timeNanos(), schedule, into);
             if (next > 0) {
                 content.due.add(batch, next, sequence, DueTable.Kind.PUBLISH);

@@ -79,7 +79,7 @@ final class Eviction {
     static void evict(
             StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects, long limit) {
         StreamLimits limits = content.config.limits();
-        if (limits.discard() != Discard.OLD || content.isRemoving) {
+        if (limits.discard() != Discard.OLD || content.defersDiscarding()) {
             return;
         }
         long excessMessages = Limits.excessMessages(limits, content.totals);

@@ -52,9 +52,13 @@ final class Expiry {
 
     private void remove(Removal removal) {
         long markerTtlNanos = content.config.features().deleteMarkerTtlNanos();
-        Set<Bytes> bereft = markerTtlNanos > 0 ? losingTheirLast(removal) : new LinkedHashSet<>();
+        Doomed doomed = content.doomed(batch);
+        Set<Bytes> bereft = markerTtlNanos > 0 ? losingTheirLast(removal, doomed) : new LinkedHashSet<>();
         removal.commit(Cause.AGE);
-        bereft.removeIf(subject -> content.subjects.find(batch, subject) != null);
+        bereft.removeIf(subject -> {
+            SubjectSummary left = content.subjects.find(batch, subject);
+            return left != null && !doomed.includesAll(subject, left);
+        });
         if (!bereft.isEmpty()) {
             Bytes headers = markerHeaders(markerTtlNanos);
             MessageBlock.Builder markers = new MessageBlock.Builder(bereft.size() * (headers.size() + 64));
@@ -64,11 +68,13 @@ final class Expiry {
     }
 
     /** The subjects whose newest message is marked, unless that only says that there is none. */
-    private Set<Bytes> losingTheirLast(Removal removal) {
+    private Set<Bytes> losingTheirLast(Removal removal, Doomed doomed) {
         Set<Bytes> losing = new LinkedHashSet<>();
         removal.forEachMarked((message, sequence) -> {
             SubjectSummary summary = Objects.requireNonNull(content.subjects.find(batch, message.subjectBytes()));
-            if (summary.last.sequence() == sequence && !isMarker(message.headers())) {
+            if (summary.last.sequence() == sequence
+                    && !isMarker(message.headers())
+                    && !doomed.includesAll(message.subjectBytes(), summary)) {
                 losing.add(Bytes.wrap(message.subjectBytes().toArray()));
             }
         });

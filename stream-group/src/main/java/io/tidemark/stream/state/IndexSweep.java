@@ -70,12 +70,9 @@ final class IndexSweep {
     }
 
     void beginRepair() {
+        totals.hasWrongBounds = true;
+        totals.write(batch, content.stream);
         goOnWith(BOUNDS, prefix);
-    }
-
-    boolean isRepairing() {
-        Bytes row = batch.get(StreamTables.STATE, key(content.stream));
-        return row != null && new BytesReader(row).u8() == BOUNDS;
     }
 
     private void goOnWith(int part, Bytes from) {
@@ -111,6 +108,8 @@ final class IndexSweep {
                         batch, rows.key().slice(prefix.size(), rows.key().size()), SubjectSummary.decode(rows.value()));
             }
         }
+        totals.hasWrongBounds = false;
+        totals.write(batch, content.stream);
         batch.delete(StreamTables.STATE, key(content.stream));
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.stream.state;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -124,14 +125,19 @@ final class Judge {
     }
 
     private @Nullable Exceptional judgeLimits(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
-        if (config.limits().discard() != Discard.NEW || content.isRemoving) {
+        if (config.limits().discard() != Discard.NEW || content.isRemoving && !content.follows(Rules.FORMAT_6)) {
             return null;
         }
         long size =
                 Limits.messageBytes(config.storage(), subject.subject.size(), walk.headerSize(), walk.payloadSize());
-        long onSubject = headers.rollup != null && config.limits().discardNewPerSubject() ? 0 : subject.count();
-        Rejected refusal = Limits.refusal(
-                config, overlay.messages(), overlay.bytes(), onSubject, size, () -> oldestBytes(subject));
+        long onSubject = subject.count();
+        if (config.limits().discardNewPerSubject()) {
+            onSubject = headers.rollup != null ? 0 : overlay.countForLimit(subject);
+        }
+        Rejected refusal = content.isRemoving
+                ? Limits.subjectRefusal(config.limits(), onSubject)
+                : Limits.refusal(
+                        config, overlay.messages(), overlay.bytes(), onSubject, size, () -> oldestBytes(subject));
         return refusal == null ? null : new Exceptional.NotStored(walk.index(), refusal);
     }
 
@@ -279,16 +285,15 @@ final class Judge {
 
     private long expectedSubjectsLast(Touched own, @Nullable String other) {
         if (other == null) {
-            boolean isPurged = content.totals.holdsDoomed
-                    && new Doomed(reads, content.stream, content.totals)
-                            .includes(own.subject.utf8(), own.lastSequence());
-            return isPurged ? 0 : own.lastSequence();
+            return own.lastSequence();
         }
         if (!Subject.isValid(other)) {
             return 0;
         }
         SubjectFilter filter = SubjectFilter.of(List.of(other));
-        long last = new StreamReader(reads, content.stream).lastSequence(filter, content.totals.lastSequence);
+        StreamReader reader = new StreamReader(reads, content.stream);
+        long last = (content.mayHoldDoomed() ? reader.hidingDoomed() : reader)
+                .lastSequence(filter, content.totals.lastSequence);
         for (Touched subject : overlay.touched()) {
             if (subject.isAdded() && filter.matches(subject.subject.utf8())) {
                 last = Math.max(last, subject.lastSequence());

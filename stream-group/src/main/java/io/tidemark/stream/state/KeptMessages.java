@@ -10,8 +10,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the oldest message that a filtered purge with {@code keep} spares, from the newest backward, as far as one command may.
- * The subjects' index tells where it can within that bound; otherwise the messages do. One command's.
+ * Looks for the oldest message that a purge with {@code keep} spares, from the newest backward, as far as one command may.
+ * The subjects' index tells where it can within that bound; otherwise the messages do. {@link Doomed} ones don't count.
+ * One command's.
  */
 final class KeptMessages {
     /** Looking at so many messages of a block costs about as much as reading a row. */
@@ -21,6 +22,7 @@ final class KeptMessages {
     private final Reads reads;
     private final SubjectFilter filter;
     private final long maxRows;
+    private final Doomed doomed;
     private final PriorityQueue<Long> highest = new PriorityQueue<>();
     private long offered;
 
@@ -34,6 +36,7 @@ final class KeptMessages {
         this.reads = reads;
         this.filter = filter;
         this.maxRows = maxRows;
+        doomed = content.doomed(reads);
     }
 
     /** A bound that spares the same messages, and has a lower end. */
@@ -55,6 +58,7 @@ final class KeptMessages {
                 SubjectSummary summary = matches.bounds();
                 stored += summary.count;
                 if (offered < maxRows && (highest.size() < wanted || summary.last.sequence() > highest.element())) {
+                    String subject = matches.subject().utf8();
                     SubjectIndex.newest(
                             reads,
                             content.stream,
@@ -62,7 +66,7 @@ final class KeptMessages {
                             matches.subject(),
                             summary,
                             from.end - 1,
-                            sequence -> offer(sequence, wanted));
+                            sequence -> !doomed.includes(subject, sequence) && offer(sequence, wanted));
                 }
             }
             if (matches.hasEndedEarly()) {
@@ -113,7 +117,10 @@ final class KeptMessages {
                 content.blocks.block(reads, info.firstSequence()).walk();
         while (walk.next()) {
             long sequence = info.firstSequence() + walk.index();
-            if (sequence < end && info.isAlive(sequence) && filter.matches(walk.subject())) {
+            if (sequence < end
+                    && info.isAlive(sequence)
+                    && filter.matches(walk.subject())
+                    && (doomed.isEmpty() || !doomed.includes(walk.subject(), sequence))) {
                 passing.add(sequence);
             }
         }

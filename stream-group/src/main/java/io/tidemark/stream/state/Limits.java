@@ -40,10 +40,11 @@ public final class Limits {
         if (limits.discard() != Discard.NEW) {
             return null;
         }
-        boolean replaces = limits.maxMessagesPerSubject() > 0 && onSubject >= limits.maxMessagesPerSubject();
-        if (replaces && limits.discardNewPerSubject()) {
-            return JetStreamApiError.STORE_FAILED.with("maximum messages per subject exceeded");
+        Rejected full = subjectRefusal(limits, onSubject);
+        if (full != null) {
+            return full;
         }
+        boolean replaces = isFull(limits, onSubject);
         if (limits.maxMessages() > 0 && messages >= limits.maxMessages() && !replaces) {
             return JetStreamApiError.STORE_FAILED.with("maximum messages exceeded");
         }
@@ -54,6 +55,17 @@ public final class Limits {
             }
         }
         return null;
+    }
+
+    /** As {@link #refusal} of a stream that discards new messages, by the limit per subject alone. */
+    static @Nullable Rejected subjectRefusal(StreamLimits limits, long onSubject) {
+        return limits.discardNewPerSubject() && isFull(limits, onSubject)
+                ? JetStreamApiError.STORE_FAILED.with("maximum messages per subject exceeded")
+                : null;
+    }
+
+    private static boolean isFull(StreamLimits limits, long onSubject) {
+        return limits.maxMessagesPerSubject() > 0 && onSubject >= limits.maxMessagesPerSubject();
     }
 
     /** True where a replacement must be carried out before the next message is judged. */

@@ -37,6 +37,8 @@ final class Overlay {
     /** Whether {@link #replaced} is all that goes by the limit per subject. */
     private boolean knowsReplaced;
 
+    private @Nullable Doomed doomed;
+
     Overlay(StreamContent content, WriteBatch batch) {
         this.content = content;
         this.batch = batch;
@@ -54,6 +56,8 @@ final class Overlay {
         final boolean wanted;
         /** The subject's summary as it is stored. It belongs to the index and must not be changed. */
         final @Nullable SubjectSummary written;
+        /** The sequence of its last stored message; 0 where it has none, or only {@link Doomed} ones. */
+        final long lastWritten;
         /** Positions of its messages in the block that will be written. */
         final BitSet offsets = new BitSet();
 
@@ -68,7 +72,8 @@ final class Overlay {
         private @Nullable Place first;
         private @Nullable Place last;
 
-        private Touched(Bytes subject, boolean wanted, @Nullable SubjectSummary written) {
+        private Touched(Bytes subject, boolean wanted, @Nullable SubjectSummary written, long lastWritten) {
+            this.lastWritten = lastWritten;
             this.subject = subject;
             this.wanted = wanted;
             this.written = written;
@@ -77,7 +82,7 @@ final class Overlay {
         /** 0 where the subject has no message. */
         long lastSequence() {
             Place known = last;
-            return known != null ? known.sequence() : written == null ? 0 : written.last.sequence();
+            return known != null ? known.sequence() : lastWritten;
         }
 
         long count() {
@@ -102,9 +107,27 @@ final class Overlay {
         }
         Bytes own = Bytes.wrap(subject.toArray());
         boolean wanted = content.config.retention() != Retention.INTEREST || content.consumers.isWanted(own.utf8());
-        Touched made = new Touched(own, wanted, content.subjects.find(batch, own));
+        SubjectSummary written = content.subjects.find(batch, own);
+        long lastWritten = written == null || doomed().includesAll(own, written) ? 0 : written.last.sequence();
+        Touched made = new Touched(own, wanted, written, lastWritten);
         touched.put(own, made);
         return made;
+    }
+
+    private Doomed doomed() {
+        if (doomed == null) {
+            doomed = content.doomed(batch);
+        }
+        return doomed;
+    }
+
+    /** How many messages count against a subject's limit; exact below that limit. */
+    long countForLimit(Touched subject) {
+        long max = content.config.limits().maxMessagesPerSubject();
+        SubjectSummary written = subject.written;
+        return written == null || max <= 0 || subject.count() < max || doomed().isEmpty()
+                ? subject.count()
+                : subject.added + doomed().unpurged(subject.subject, written, max);
     }
 
     Iterable<Touched> touched() {
@@ -239,6 +262,7 @@ final class Overlay {
     private void clear() {
         touched.clear();
         ids.clear();
+        doomed = null;
         replaced.clear();
         knowsReplaced = keepsLastOnly();
         lastSequence = 0;

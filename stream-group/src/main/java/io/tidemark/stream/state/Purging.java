@@ -59,7 +59,7 @@ final class Purging {
         }
         long end = purge.beforeSequence() == 0 || isBeyond ? totals.lastSequence + 1 : purge.beforeSequence();
         if (purge.keep() != 0) {
-            return isAll && end > totals.lastSequence
+            return isAll && end > totals.lastSequence && content.doomed(batch).isEmpty()
                     ? below(purge, content.blocks.newest(batch, purge.keep()))
                     : butNewest(purge, filter, end);
         }
@@ -104,16 +104,23 @@ final class Purging {
     /** The oldest of some subjects, all of them together counted. */
     private Purged butNewest(Purge purge, SubjectFilter filter, long end) {
         if (!content.follows(Rules.FORMAT_6) || content.totals.mayOverlap()) {
-            return butNewestByCounting(purge, filter, end);
+            // Counting can't tell doomed messages from others: where there are any, the purge waits for the blocks'
+            // repair.
+            return content.doomed(batch).isEmpty()
+                    ? butNewestByCounting(purge, filter, end)
+                    : new Purged(0, rest(purge, end, purge.keep(), ""));
         }
         KeptMessages.Bound kept = new KeptMessages(content, batch, filter, VISITS_PER_REMOVED * limit)
                 .lower(new KeptMessages.Bound(end, purge.keep()));
         if (kept.end() <= content.totals.firstSequence) {
             return done(0);
         }
-        return kept.keep() == 0
-                ? subjects(purge, filter, kept.end())
-                : new Purged(0, rest(purge, kept.end(), kept.keep(), ""));
+        if (kept.keep() != 0) {
+            return new Purged(0, rest(purge, kept.end(), kept.keep(), ""));
+        }
+        return content.totals.isEverything(filter, content.config)
+                ? below(purge, kept.end())
+                : subjects(purge, filter, kept.end());
     }
 
     /** For older entries, and for blocks that aren't in order yet: counts all that passes, in each step. */

@@ -41,8 +41,7 @@ final class Schedules {
             return JetStreamApiError.MESSAGE_SCHEDULES_DISABLED.rejected();
         }
         Bytes scheduler = Bytes.utf8(headers.scheduler);
-        SubjectSummary known = content.subjects.find(reads, scheduler);
-        StoredMessage last = known == null ? null : content.blocks.find(reads, known.last.sequence());
+        StoredMessage last = content.last(reads, scheduler);
         boolean isForeign = last != null && PublishHeaders.scan(last.headers()).schedule == null;
         return isForeign || scheduler.equals(subject) ? JetStreamApiError.MESSAGE_SCHEDULER_INVALID.rejected() : null;
     }
@@ -128,10 +127,7 @@ final class Schedules {
     }
 
     private static @Nullable StoredMessage source(StreamContent content, Reads reads, PublishHeaders headers) {
-        SubjectSummary summary = headers.scheduleSource == null
-                ? null
-                : content.subjects.find(reads, Bytes.utf8(headers.scheduleSource));
-        return summary == null ? null : content.blocks.find(reads, summary.last.sequence());
+        return headers.scheduleSource == null ? null : content.last(reads, Bytes.utf8(headers.scheduleSource));
     }
 
     private static boolean isOfTheSchedule(String header) {

@@ -4,6 +4,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.command.Rules;
+import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.SubjectMapper;
 import io.tidemark.stream.model.SubjectTransform;
@@ -24,8 +25,8 @@ final class StreamContent {
     final int maxRemoved;
 
     /**
-     * Some of the messages are still to be removed by {@link Unfinished}: until then limits take nothing away, and refuse
-     * nothing.
+     * Some of the messages are still to be removed by {@link Unfinished}: until then the limits of the whole stream take nothing
+     * away, and refuse nothing.
      */
     boolean isRemoving;
 
@@ -55,6 +56,30 @@ final class StreamContent {
     /** Whether the entry that is being applied knows these rules. */
     boolean follows(Rules wanted) {
         return rules.isAtLeast(wanted);
+    }
+
+    /** Whether the entry has to look for {@link Doomed} messages. Entries up to format 5 take them for present. */
+    boolean mayHoldDoomed() {
+        return follows(Rules.FORMAT_6) && totals.mayHoldDoomed();
+    }
+
+    /** The messages that the entry takes for gone, until it begins another removal. */
+    Doomed doomed(Reads reads) {
+        return new Doomed(reads, stream, totals, mayHoldDoomed());
+    }
+
+    /** A subject's last message; null where it has none, or only doomed ones. */
+    @Nullable
+    StoredMessage last(Reads reads, Bytes subject) {
+        SubjectSummary summary = subjects.find(reads, subject);
+        return summary == null || doomed(reads).includesAll(subject, summary)
+                ? null
+                : blocks.find(reads, summary.last.sequence());
+    }
+
+    /** Whether the totals count messages that are about to go: the oldest must not be discarded for their sake. */
+    boolean defersDiscarding() {
+        return isRemoving || totals.holdsDoomed;
     }
 
     private boolean isCompressed() {

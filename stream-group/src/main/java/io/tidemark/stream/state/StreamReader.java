@@ -64,9 +64,14 @@ public final class StreamReader {
         return new StreamReader(reads, stream, read, true);
     }
 
+    StreamReader hidingDoomed() {
+        return forClients(reads, stream, read);
+    }
+
     public Doomed doomed() {
         if (doomed == null) {
-            doomed = new Doomed(reads, stream, blocks().totals());
+            doomed = new Doomed(
+                    reads, stream, blocks().totals(), blocks().totals().mayHoldDoomed());
         }
         return doomed;
     }
@@ -91,14 +96,14 @@ public final class StreamReader {
     public boolean needsFreeing() {
         return Unfinished.isLeft(reads, stream)
                 || IndexSweep.isLeft(reads, stream)
-                || FinishedJobs.isLeft(reads, stream)
                 || totals().holdsDoomed
                 || awaitsRepair();
     }
 
-    /** True while a walk in order may miss messages, see {@link Overlaps}. */
+    /** True while a walk in order may miss messages, see {@link Overlaps} and {@link IndexSweep}. */
     public boolean awaitsRepair() {
-        return blocks().totals().mayOverlap();
+        Totals totals = blocks().totals();
+        return totals.mayOverlap() || totals.hasWrongBounds;
     }
 
     public long createdAtNanos() {
@@ -169,10 +174,7 @@ public final class StreamReader {
     public @Nullable StoredMessage last(SubjectFilter filter) {
         if (isEverything(filter) || hasWildcard(filter)) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
-            StoredMessage newest = sequence == 0 ? null : find(sequence);
-            if (sequence == 0 || newest != null) {
-                return newest;
-            }
+            return sequence == 0 ? null : find(sequence);
         }
         SubjectSummary.Place last = null;
         try (SubjectMatches matches = subjects(filter)) {
@@ -222,7 +224,7 @@ public final class StreamReader {
 
     /** No message from a sequence on and before the one returned passes. Reads a row for each subject, and none with wildcards. */
     public long firstPossible(SubjectFilter filter, long from) {
-        if (filter.isAll() || hasWildcard(filter)) {
+        if (filter.isAll() || hasWildcard(filter) || awaitsRepair()) {
             return from;
         }
         long first = lastSequence() + 1;
@@ -286,6 +288,12 @@ public final class StreamReader {
 
     /** The last matching sequence at or before {@code upToSequence}; 0 where there is none. */
     public long lastSequence(SubjectFilter filter, long upToSequence) {
+        long last = lastStored(filter, upToSequence);
+        boolean isHidden = last > 0 && hidesDoomed && !doomed().isEmpty() && find(last) == null;
+        return isHidden ? lastBySubjects(filter, totals(), upToSequence) : last;
+    }
+
+    private long lastStored(SubjectFilter filter, long upToSequence) {
         if (isEverything(filter)) {
             Totals totals = totals();
             long upTo = Math.min(upToSequence, totals.lastSequence);
@@ -296,12 +304,17 @@ public final class StreamReader {
         }
         Totals totals = totals();
         long last = lastNear(filter, totals, Math.min(upToSequence, totals.lastSequence));
-        if (last > 0) {
-            return last;
-        }
+        return last > 0 ? last : lastBySubjects(filter, totals, upToSequence);
+    }
+
+    private long lastBySubjects(SubjectFilter filter, Totals totals, long upToSequence) {
+        long last = 0;
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
-                last = Math.max(last, lastOf(totals, matches, upToSequence));
+                long own = lastOf(totals, matches, upToSequence);
+                if (own > last && !isHidden(matches, own)) {
+                    last = own;
+                }
             }
         }
         return last;

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  *                   8                                       the log's time (8) at which the stream left the group
  *                   32                                      how far the subjects' index is cleared of a cut, see IndexSweep
  *                   33                                      AskedPurges
- *                   34                                      FinishedJobs
  *   stream_state    of stream number 0, which no stream has: GroupRows
  *   blocks          first sequence (8)                      MessageBlock, as it came or as PackedBlocks has it
  *   block_info      first sequence (8)                      BlockInfo: what of the block is alive, who wrote it
@@ -79,7 +78,6 @@ public final class StreamTables {
     static final int LEFT_ROW = 8;
     static final int SWEEP_ROW = 32;
     static final int ASKED_PURGE_ROW = 33;
-    static final int FINISHED_JOBS_ROW = 34;
 
     private static final int MAX_SINGLE = 1000;
     private static final int MAX_SINGLE_LARGE = 32;

@@ -27,6 +27,8 @@ final class Totals {
     private static final int EMPTIED = 1;
     private static final int STALE_SUMMARIES = 2;
     private static final int DOOMED = 4;
+    private static final int KNOWS_DOOMED = 8;
+    private static final int WRONG_BOUNDS = 16;
 
     long messages;
     long bytes;
@@ -65,6 +67,10 @@ final class Totals {
     boolean hasStaleSummaries;
     /** There may be {@link Doomed} messages. */
     boolean holdsDoomed;
+    /** Whether {@link #holdsDoomed} is kept: entries up to format 5 leave removals unfinished without setting it. */
+    boolean knowsDoomed;
+    /** {@link IndexSweep} has yet to repair subjects' lower bounds, which builds up to format 5 could leave too high. */
+    boolean hasWrongBounds;
     /** The message id of the last message stored; empty where it had none. */
     Bytes lastMessageId = Bytes.EMPTY;
 
@@ -92,6 +98,8 @@ final class Totals {
         totals.emptied = (flags & EMPTIED) != 0;
         totals.hasStaleSummaries = (flags & STALE_SUMMARIES) != 0;
         totals.holdsDoomed = (flags & DOOMED) != 0;
+        totals.knowsDoomed = (flags & KNOWS_DOOMED) != 0;
+        totals.hasWrongBounds = (flags & WRONG_BOUNDS) != 0;
         if (version == 1) {
             totals.measuredFrom = totals.lastSequence + 1;
             totals.holdsOthers = totals.messages > 0;
@@ -129,7 +137,11 @@ final class Totals {
                 .varint(subjects)
                 .varint(metaRevision)
                 .varint(expireAtNanos)
-                .u8((emptied ? EMPTIED : 0) | (hasStaleSummaries ? STALE_SUMMARIES : 0) | (holdsDoomed ? DOOMED : 0))
+                .u8((emptied ? EMPTIED : 0)
+                        | (hasStaleSummaries ? STALE_SUMMARIES : 0)
+                        | (holdsDoomed ? DOOMED : 0)
+                        | (knowsDoomed ? KNOWS_DOOMED : 0)
+                        | (hasWrongBounds ? WRONG_BOUNDS : 0))
                 .varint(longestBlock)
                 .varint(measuredFrom)
                 .u8(holdsOthers ? 1 : 0)
@@ -173,6 +185,10 @@ final class Totals {
     /** Builds up to format 5 merged small blocks around a large one, so that the new block enclosed it. */
     boolean mayOverlap() {
         return (mergedTo > 0 || tidyFrom > 0) && checkedTo != ALL_CHECKED;
+    }
+
+    boolean mayHoldDoomed() {
+        return holdsDoomed || !knowsDoomed;
     }
 
     boolean hasGaps() {

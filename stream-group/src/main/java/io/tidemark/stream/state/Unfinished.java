@@ -18,7 +18,6 @@ import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,22 +71,26 @@ final class Unfinished {
             if (content.isRemoving) {
                 left();
             }
-        } else {
-            new FinishedJobs(content, position, batch, effects).proceed(limit);
         }
-        if (content.isRemoving || content.totals.holdsDoomed) {
+        if (content.isRemoving || content.mayHoldDoomed()) {
             showDoomed();
         }
     }
 
     /** Lets the totals say whether readers have to look for {@link Doomed} messages. */
-    private void showDoomed() {
-        boolean holdsDoomed = content.follows(Rules.FORMAT_6)
+    void showDoomed() {
+        Totals totals = content.totals;
+        boolean knowsDoomed = content.follows(Rules.FORMAT_6);
+        boolean holdsDoomed = knowsDoomed
                 && (limitsSubjects(batch, content.stream)
                         || !purges(batch, content.stream).isEmpty());
-        if (holdsDoomed != content.totals.holdsDoomed) {
-            content.totals.holdsDoomed = holdsDoomed;
-            content.totals.write(batch, content.stream);
+        if (totals.holdsDoomed && !holdsDoomed) {
+            effects.add(new StreamEffect.FreeNeeded(content.stream)); // the stream's limits have waited
+        }
+        if (holdsDoomed != totals.holdsDoomed || knowsDoomed != totals.knowsDoomed) {
+            totals.holdsDoomed = holdsDoomed;
+            totals.knowsDoomed = knowsDoomed;
+            totals.write(batch, content.stream);
         }
     }
 
@@ -315,21 +318,10 @@ final class Unfinished {
 
     /** Returns the sequence to go on with; 0 at the end. */
     private long markUnneeded(Removal removal, long from, long end, long limit) {
-        return markWhere(
-                new StreamReader(batch, content.stream),
-                removal,
-                from,
-                end,
-                limit,
-                message -> !content.consumers.isNeeded(batch, message.sequence(), message.subject()));
-    }
 
-    /** Looks at up to {@code limit} messages. Returns the sequence to go on with; 0 at the end. */
-    static long markWhere(
-            StreamReader reader, Removal removal, long from, long end, long limit, Predicate<StoredMessage> goes) {
         long looked = 0;
         long bytes = 0;
-        try (MessageCursor messages = reader.scan(SubjectFilter.ALL, from)) {
+        try (MessageCursor messages = new StreamReader(batch, content.stream).scan(SubjectFilter.ALL, from)) {
             while (messages.next()) {
                 StoredMessage message = messages.message();
                 long sequence = message.sequence();
@@ -340,7 +332,7 @@ final class Unfinished {
                     return sequence;
                 }
                 bytes += message.payload().size() + message.headers().size();
-                if (goes.test(message)) {
+                if (!content.consumers.isNeeded(batch, sequence, message.subject())) {
                     removal.mark(sequence);
                 }
             }

@@ -198,12 +198,21 @@ final class Configs {
                 0);
     }
 
+    static ConsumerConfig startingAt(ConsumerConfig c, ConsumerConfig.DeliverPolicy policy) {
+        return changed(c, new ConsumerConfig.Start(policy, 0, 0), c.ackPolicy(), c.maxDeliver());
+    }
+
     static ConsumerConfig withAcks(ConsumerConfig c, ConsumerConfig.AckPolicy policy, int maxDeliver) {
+        return changed(c, c.start(), policy, maxDeliver);
+    }
+
+    private static ConsumerConfig changed(
+            ConsumerConfig c, ConsumerConfig.Start start, ConsumerConfig.AckPolicy policy, int maxDeliver) {
         return new ConsumerConfig(
                 c.name(),
                 c.namedBy(),
                 c.description(),
-                c.start(),
+                start,
                 policy,
                 c.ackWaitNanos(),
                 maxDeliver,

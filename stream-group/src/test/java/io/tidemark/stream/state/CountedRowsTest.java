@@ -117,6 +117,9 @@ final class CountedRowsTest {
 
         assertThat(stream.rows.take()).isLessThan(115);
         assertThat(older.rows.take()).isGreaterThan(500);
+        // The first append under the current rules sets a flag in the totals.
+        older.rules = Rules.CURRENT;
+        List.of(stream, older).forEach(each -> each.publish(1, i -> "b"));
         assertThat(stream.dump()).isEqualTo(older.dump());
     }
 

@@ -109,29 +109,36 @@ final class RemovalInStepsTest {
     }
 
     @Test
-    void finishedJobsGoWithTheCopyThatLackedThem() {
+    void jobsThatNoWorkerGotOutliveACopy() {
+        stream.configure("retention=workqueue");
+        stream.apply(stream.nextConsumer(copy("lagging")));
+        stream.publish(100, i -> "b");
+        stream.apply(stream.nextConsumer(Configs.startingAt(copy("late"), ConsumerConfig.DeliverPolicy.NEW)));
+
+        stream.apply(stream.nextRemoval("lagging"));
+        stream.free();
+
+        assertThat(stream.visible()).hasSize(100);
+    }
+
+    @Test
+    void jobsBehindAWorkerWithAWiderFilterOutliveACopy() {
         stream.configure("retention=workqueue");
         stream.apply(stream.nextConsumer(Configs.consumer("worker", List.of("b"))));
-        stream.apply(stream.nextConsumer(
-                Configs.withAcks(Configs.consumer("copy", List.of()), ConsumerConfig.AckPolicy.FLOW_CONTROL, -1)
-                        .withMetadata(Map.of("_nats.mirror.stream", "COPY"))));
-        stream.publish(40, i -> i == 0 ? "c" : "b");
-        progress(
-                List.of(),
-                LongStream.range(2, 40).mapToObj(i -> new Delivery(i, i - 1, 1)).toList());
-        progress(
-                LongStream.range(3, 40)
-                        .mapToObj(i -> new Settlement(Settlement.Kind.ACK, i, 0))
-                        .toList(),
-                List.of());
-        assertThat(stream.visible()).hasSize(40);
+        stream.apply(stream.nextConsumer(copy("copy")));
+        stream.publish(2, i -> i == 0 ? "c" : "b");
+        progress(List.of(), List.of(new Delivery(2, 1, 1)));
+        stream.apply(stream.nextConsumer(Configs.consumer("worker", List.of("b", "c"))));
 
         stream.apply(stream.nextRemoval("copy"));
         stream.free();
 
-        assertThat(stream.visible())
-                .as("without a worker, unacked, not delivered")
-                .containsExactly(1L, 2L, 40L);
+        assertThat(stream.visible()).containsExactly(1L, 2L);
+    }
+
+    private static ConsumerConfig copy(String name) {
+        return Configs.withAcks(Configs.consumer(name, List.of()), ConsumerConfig.AckPolicy.FLOW_CONTROL, -1)
+                .withMetadata(Map.of("_nats.mirror.stream", name));
     }
 
     private void progress(List<Settlement> settlements, List<Delivery> deliveries) {

@@ -10,7 +10,6 @@ import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCommand;
-import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.MessageBlock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,19 +137,17 @@ final class StreamRowsGoldenTest {
         streams.put("a stream that reads another one", source());
         streams.put("a message that a consumer has given up", deadLetter());
         streams.put("an entry that can't be applied", stopped());
-        streams.put("a purge whose asker goes on, and a deleted copy", asked());
+        streams.put("a purge whose asker goes on", asked());
         return streams;
     }
 
     private static StreamHarness asked() {
         StreamHarness stream = stream("retention=workqueue");
         stream.apply(stream.nextConsumer(Configs.consumer("one", List.of())));
-        stream.apply(stream.nextConsumer(
-                Configs.withAcks(Configs.consumer("copy", List.of()), ConsumerConfig.AckPolicy.FLOW_CONTROL, -1)
-                        .withMetadata(Map.of("_nats.mirror.stream", "COPY"))));
+
         stream.publish(3, i -> "b");
         stream.frame(FrameOperation.Purge.inSteps("b", 0, 0));
-        stream.apply(stream.nextRemoval("copy"));
+
         return stream;
     }
 

@@ -101,6 +101,31 @@ final class TidyingTest {
     @ParameterizedTest
     @EnumSource(Rules.class)
     void aMessageThatOutlivesItsMergedNeighboursStaysItsSubjectsFirst(Rules rules) {
+        outliveMergedNeighbours(rules);
+        stream.free();
+
+        stream.purge(FrameOperation.Purge.inSteps("b", 0, 1));
+
+        assertThat(stream.visible()).containsExactly(11L);
+    }
+
+    @Test
+    void readersWaitUntilASubjectsFirstIsRepaired() {
+        outliveMergedNeighbours(Rules.UP_TO_FORMAT_5);
+
+        for (int step = 0; step < 5; step++) {
+            StreamReader reader = stream.reader();
+            if (!reader.awaitsRepair()) {
+                assertThat(reader.count(SubjectFilter.of("b"), 2))
+                        .isEqualTo(reader.state().messages() - 1);
+            }
+            assertThat(reader.firstPossible(SubjectFilter.of("b"), 1)).isEqualTo(1);
+            stream.apply(new StreamCommand.Free(100));
+        }
+        assertThat(stream.reader().awaitsRepair()).isFalse();
+    }
+
+    private void outliveMergedNeighbours(Rules rules) {
         stream.rules = rules;
         stream.apply(stream.nextConfigure(Configs.parse(List.of("S", "max_age=5", "allow_msg_ttl=true"))));
         for (int i = 0; i < 11; i++) {
@@ -113,11 +138,6 @@ final class TidyingTest {
         stream.apply(new StreamCommand.Free(100));
         stream.apply(new StreamCommand.RemoveExpired(stream.timeNanos));
         stream.rules = Rules.CURRENT;
-        stream.free();
-
-        stream.purge(FrameOperation.Purge.inSteps("b", 0, 1));
-
-        assertThat(stream.visible()).containsExactly(11L);
     }
 
     private void publishMixedSizes() {
