@@ -22,8 +22,20 @@ final class FatalErrors implements Thread.UncaughtExceptionHandler {
         this.end = end;
     }
 
+    static FatalErrors ofProcess() {
+        return new FatalErrors(Runtime.getRuntime()::halt);
+    }
+
     static void install() {
-        Thread.setDefaultUncaughtExceptionHandler(new FatalErrors(Runtime.getRuntime()::halt));
+        Thread.setDefaultUncaughtExceptionHandler(ofProcess());
+    }
+
+    /** Ends the process for a reason that another start doesn't remove. Of threads that find one together, the first says it. */
+    void cannotGoOn(String reason) {
+        synchronized (FatalErrors.class) {
+            LOG.fatal("This node ends: {}", reason);
+            end.accept(1);
+        }
     }
 
     @Override

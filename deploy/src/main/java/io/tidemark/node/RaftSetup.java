@@ -53,4 +53,14 @@ record RaftSetup(StoreStack.Surroundings around, Supplier<MetaImage> images) imp
                 .map(stream -> stream.replicas().holders().equals(alone))
                 .orElse(around.routes() == null);
     }
+
+    @Override
+    public int featureLevel() {
+        return images.get().featureLevel();
+    }
+
+    @Override
+    public void needsNewerBuild(String reason) {
+        FatalErrors.ofProcess().cannotGoOn(reason);
+    }
 }

@@ -5,6 +5,7 @@ import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.DurableFiles;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.RocksOptions;
 import io.tidemark.storage.rocks.RocksStore;
@@ -40,6 +41,8 @@ record StoreDirectory(Path root) {
     RocksStore open(boolean isClustered) {
         try {
             return openOrMake(isClustered);
+        } catch (NewerFormatException tooNew) {
+            throw new StartException(String.valueOf(tooNew.getMessage()), tooNew);
         } catch (CorruptException damage) {
             if (!isClustered) {
                 throw new StartException(
@@ -62,7 +65,8 @@ record StoreDirectory(Path root) {
                 throw new UncheckedIOException(e);
             }
         }
-        return RocksStore.open(database(), tables(), rocksOptions());
+        return RocksStore.open(
+                database(), tables(), rocksOptions().onDiskOf(root.toFile().getTotalSpace()));
     }
 
     /** Called while the database is closed. */

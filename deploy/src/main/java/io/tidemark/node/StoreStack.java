@@ -209,7 +209,7 @@ final class StoreStack implements AutoCloseable {
                     new LeaderAdvisories(replies, server, config.authorization().systemAccount(), wallNanos));
             routes.watch(() -> endPulls(routed.orphanedPulls(routes.connected()), replies));
             routes.watch(() -> handOver.linked(routes.connected()));
-            routes.admit(node -> meta.refuseLink(node.id()));
+            routes.admit(node -> node.refusalAt(meta.image().featureLevel()).or(() -> meta.refuseLink(node.id())));
             routes.watch(() -> routes.present().forEach(node -> host.reach(node.id(), node.raftAddress())));
             meta.watch(image -> routes.members(routeAddresses(image)));
         }

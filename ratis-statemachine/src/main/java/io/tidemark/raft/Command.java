@@ -11,4 +11,15 @@ public interface Command {
     default int owner() {
         return 0;
     }
+
+    /** This command as a cluster of that {@linkplain FeatureLevels feature level} applies it; of the same class. */
+    default Command atLevel(int level) {
+        return this;
+    }
+
+    /** {@link #atLevel} with the command's own type: what a group puts into its log. */
+    @SuppressWarnings("unchecked") // By the contract of atLevel.
+    static <C extends Command> C stamped(C command, int level) {
+        return (C) command.atLevel(level);
+    }
 }

@@ -27,6 +27,11 @@ public interface GroupHost extends AutoCloseable {
     /** The groups that can't run here, with the reason by name. */
     Map<GroupId, String> damaged();
 
+    /** Whether this node is known to run on an older copy of its directory, and hasn't caught up. */
+    default boolean isOlderCopy() {
+        return false;
+    }
+
     /** Stops the member and keeps its data. */
     CompletableFuture<Void> stop(GroupId id);
 

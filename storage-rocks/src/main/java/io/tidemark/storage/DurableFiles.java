@@ -31,6 +31,16 @@ public final class DurableFiles {
         }
     }
 
+    /** Makes the directory and those above it that are missing; their names are durable when this returns. */
+    public static void createDirectories(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(directory)) {
+            createDirectories(parent);
+            Files.createDirectories(directory);
+            sync(parent);
+        }
+    }
+
     /** Makes a file's content durable, or the names in a directory. */
     public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {

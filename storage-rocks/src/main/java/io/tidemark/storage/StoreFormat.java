@@ -18,6 +18,7 @@ import java.util.Properties;
  * 5   moves of streams keep where they came from, and can be diverted
  * 6  entries of streams name the rules by which they are applied; the subjects' index may name blocks that were cut off
  *    blocks may be compressed; a group's members are a row; notes have a checksum; nodes name their capacity
+ *    tables have versions; each entry names its feature level
  * </pre>
  */
 public final class StoreFormat {
@@ -54,7 +55,7 @@ public final class StoreFormat {
                     return;
                 }
             }
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
             DurableFiles.write(file, "format=" + CURRENT + "\nlowest_reader=" + LOWEST_READER + "\n");
         } catch (IOException e) {
             throw new StorageException("can't read or write " + file + ": " + e, e);

@@ -6,10 +6,28 @@ package io.tidemark.storage;
  * @param name stable: it is the name on disk
  * @param describedBy the name of another table with a row for each of this one, under the same key, that changes whenever the
  *     large value does; empty where there is none. Who compares two ranges needs not read the values then
+ * @param version of its rows' keys and values: raised with each new form, and a build reads all up to its own. The store
+ *     keeps it, and a transfer of rows names it
  */
-public record Table(String name, Values values, String describedBy) {
+public record Table(String name, Values values, String describedBy, int version) {
+    public Table(String name, Values values, String describedBy) {
+        this(name, values, describedBy, 1);
+    }
+
     public Table(String name, Values values) {
         this(name, values, "");
+    }
+
+    /**
+     * Throws {@link NewerFormatException} where rows of that version are beyond this build.
+     *
+     * @param holder who has them, for the message
+     */
+    public void checkReadable(int found, String holder) {
+        if (found > version) {
+            throw new NewerFormatException(holder + " has rows of version " + found + " in table " + name
+                    + ", and this build reads them up to " + version + ": start a newer build");
+        }
     }
 
     /** How large the values are. */

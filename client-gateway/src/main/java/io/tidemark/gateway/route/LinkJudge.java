@@ -30,11 +30,9 @@ final class LinkJudge {
             return "cluster name " + theirClusterName + " isn't " + clusterName;
         }
         Announcement mine = links.mine();
-        // The newer build decides, because only it knows both formats.
-        if (mine != null && theirs.featureLevel() < mine.featureLevel()) {
-            return "node " + theirs.id().node() + " runs an older build (feature level " + theirs.featureLevel()
-                    + ") than node " + mine.id().node() + " (" + mine.featureLevel()
-                    + "): stop all nodes, and start the new build on each";
+        if (mine != null && !theirs.levels().overlaps(mine.levels())) {
+            return "node " + theirs.id().node() + " speaks " + theirs.levels() + ", node "
+                    + mine.id().node() + " " + mine.levels() + ": stop all nodes, and start the new build on each";
         }
         if (mine != null
                 && mine.standing() == Standing.MEMBER

@@ -260,7 +260,7 @@ final class LinkTable {
             addresses.isOwn(link.address());
             return false;
         }
-        announced.put(name, theirs);
+        note(theirs);
         OutboundLink present = up.get(name);
         if (present == null && mine != null && LinkJudge.mayBeOne(mine, theirs)) {
             router.eachLocalInterest(kind -> link.send(interest(kind)));
@@ -275,6 +275,18 @@ final class LinkTable {
             link.send(INTEREST_COMPLETE);
         }
         return present == null || present == link;
+    }
+
+    /** Under this lock. */
+    private void note(Announcement theirs) {
+        Announcement before = announced.put(theirs.id().node(), theirs);
+        if (theirs.isOlderCopy()
+                && (before == null || !before.isOlderCopy() || !before.process().equals(theirs.process()))) {
+            LOG.error(
+                    "node {} runs on an older copy of its directory, and has no vote until it has caught up: start all"
+                            + " other nodes, and stop none before its /healthz is 200",
+                    theirs.id().node());
+        }
     }
 
     /** The link has ended. Returns the name of the node that can't be reached any more; null where another way is left. */
@@ -296,7 +308,7 @@ final class LinkTable {
     synchronized void hello(InboundLink link, Announcement theirs) {
         inbound.add(link);
         if (!theirs.id().equals(self)) {
-            announced.put(theirs.id().node(), theirs);
+            note(theirs);
             addresses.heard(theirs.id().node(), theirs.routeAddress(), System.nanoTime());
             addresses.isThere(theirs.routeAddress());
         }

@@ -6,6 +6,7 @@ import io.tidemark.gateway.route.proto.RouteItem;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.meta.founding.Announcement;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
@@ -224,7 +225,9 @@ final class Wire {
                         .setRaftAddress(mine.raftAddress())
                         .setRouteAddress(mine.routeAddress())
                         .setClientAddress(mine.clientAddress())
-                        .setFeatureLevel(mine.featureLevel()))
+                        .setFeatureLevel(mine.levels().newest())
+                        .setOldestFeatureLevel(mine.levels().oldest())
+                        .setOlderCopy(mine.isOlderCopy()))
                 .build();
     }
 
@@ -244,7 +247,10 @@ final class Wire {
                 hello.getRaftAddress(),
                 hello.getRouteAddress(),
                 hello.getClientAddress(),
-                hello.getFeatureLevel());
+                new FeatureLevels(
+                        hello.getOldestFeatureLevel() == 0 ? hello.getFeatureLevel() : hello.getOldestFeatureLevel(),
+                        hello.getFeatureLevel()),
+                hello.getOlderCopy());
     }
 
     /** 0 stands for no failure on the wire. The codes are the format: append new ones, never renumber. */

@@ -7,6 +7,7 @@ import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
@@ -39,13 +40,27 @@ final class LinkTableTest {
     }
 
     @Test
-    void anOlderBuildIsRefusedAndANewerOneDecidesItself() {
+    void buildsAreLinkedWhereTheyShareAFeatureLevel() {
         LinkTable table = table(List.of());
-        table.announce(announcement("n1", 5));
+        table.announce(announcement("n1", 7, 8));
         LinkJudge judge = new LinkJudge("c", table);
 
-        assertThat(judge.judge("c", announcement("n2", 4))).contains("n2 runs an older build (feature level 4)");
-        assertThat(judge.judge("c", announcement("n2", 6))).isNull();
+        assertThat(judge.judge("c", heard(6, 7))).isNull();
+        assertThat(judge.judge("c", heard(8, 9))).isNull();
+        assertThat(judge.judge("c", heard(0, 5)))
+                .contains("n2 speaks feature level 5", "levels 7 to 8", "stop all nodes");
+        assertThat(judge.judge("c", heard(9, 10))).contains("n2 speaks feature levels 9 to 10");
+    }
+
+    @Test
+    void aBuildBelowTheClustersLevelIsRefused() {
+        assertThat(heard(6, 7).refusalAt(7)).isEmpty();
+        assertThat(heard(6, 7).refusalAt(8).orElseThrow()).contains("the cluster has level 8");
+    }
+
+    private static Announcement heard(int oldest, int newest) {
+        return Wire.announcement(
+                Wire.hello("c", false, announcement("n2", oldest, newest)).getHello(), "");
     }
 
     private static LinkTable table(List<String> seeds) {
@@ -68,10 +83,10 @@ final class LinkTableTest {
     }
 
     static Announcement announcement(String node) {
-        return announcement(node, 1);
+        return announcement(node, 1, 1);
     }
 
-    private static Announcement announcement(String node, int featureLevel) {
+    private static Announcement announcement(String node, int oldest, int newest) {
         return new Announcement(
                 new PeerId(node, "00000001"),
                 node,
@@ -81,7 +96,8 @@ final class LinkTableTest {
                 node + ":7222",
                 node + ":6222",
                 node + ":4222",
-                featureLevel);
+                new FeatureLevels(oldest, newest),
+                false);
     }
 
     private static final class Silence implements Line.End {

@@ -7,6 +7,7 @@ import static io.tidemark.cluster.simulation.Timeline.SECOND;
 import io.tidemark.cluster.simulation.RaftDisk.LogEntry;
 import io.tidemark.raft.AppliedEntry;
 import io.tidemark.raft.Command;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupListener;
@@ -219,7 +220,8 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     }
 
     @Override
-    public CompletableFuture<R> propose(C command) {
+    public CompletableFuture<R> propose(C proposed) {
+        C command = Command.stamped(proposed, FeatureLevels.BUILD.newest());
         if (!leadership().isLeader()) {
             return CompletableFuture.failedFuture(refusal());
         }

@@ -1,7 +1,9 @@
 package io.tidemark.meta.founding;
 
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node says of itself to its neighbours.
@@ -12,7 +14,8 @@ import java.util.List;
  * @param raftAddress host:port of its Raft port, as others reach it; empty where it has no store
  * @param routeAddress host:port of its node-to-node listener, as others reach it
  * @param clientAddress host:port for clients; empty while the node lets none in
- * @param featureLevel what it knows
+ * @param levels those that its build speaks
+ * @param isOlderCopy whether it runs on an older copy of its directory, and hasn't caught up
  */
 public record Announcement(
         PeerId id,
@@ -23,7 +26,40 @@ public record Announcement(
         String raftAddress,
         String routeAddress,
         String clientAddress,
-        int featureLevel) {
+        FeatureLevels levels,
+        boolean isOlderCopy) {
+    /** Of a node that is no older copy, and speaks this build's levels up to that one. */
+    public Announcement(
+            PeerId id,
+            String process,
+            Standing standing,
+            String clusterId,
+            String waitsFor,
+            String raftAddress,
+            String routeAddress,
+            String clientAddress,
+            int featureLevel) {
+        this(
+                id,
+                process,
+                standing,
+                clusterId,
+                waitsFor,
+                raftAddress,
+                routeAddress,
+                clientAddress,
+                FeatureLevels.BUILD.upTo(featureLevel),
+                false);
+    }
+
+    /** Why a cluster of this feature level can't take the node; empty where it can. A node without a store applies nothing. */
+    public Optional<String> refusalAt(int clusterLevel) {
+        return hasStore() && levels.newest() < clusterLevel
+                ? Optional.of("node " + id.node() + " speaks " + levels + ", and the cluster has level " + clusterLevel
+                        + ": start it with the build that the other nodes run")
+                : Optional.empty();
+    }
+
     /** False where JetStream is off: the node only carries messages, and has no say in what the others store. */
     public boolean hasStore() {
         return !raftAddress.isEmpty();
@@ -32,7 +68,7 @@ public record Announcement(
     /** The same, said by this process, which lets clients in at this address. */
     public Announcement from(String saidBy, String clientsAt) {
         return new Announcement(
-                id, saidBy, standing, clusterId, waitsFor, raftAddress, routeAddress, clientsAt, featureLevel);
+                id, saidBy, standing, clusterId, waitsFor, raftAddress, routeAddress, clientsAt, levels, isOlderCopy);
     }
 
     /** The same with another host in all addresses, but for a client address that has a host of its own. */
@@ -46,7 +82,8 @@ public record Announcement(
                 at(host, raftAddress),
                 at(host, routeAddress),
                 hasOwnClientHost() ? clientAddress : at(host, clientAddress),
-                featureLevel);
+                levels,
+                isOlderCopy);
     }
 
     private boolean hasOwnClientHost() {

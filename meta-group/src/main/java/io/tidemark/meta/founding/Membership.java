@@ -9,6 +9,7 @@ import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.founding.Announcement.Standing;
 import io.tidemark.meta.founding.NodeIdentity.Stage;
 import io.tidemark.raft.DamagedGroupException;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupHost;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
@@ -407,7 +408,8 @@ public final class Membership {
                 host.address(),
                 setup.routeAddress(),
                 "",
-                setup.featureLevel());
+                FeatureLevels.BUILD.upTo(setup.featureLevel()),
+                host.isOlderCopy());
         if (!mine.equals(announced)) {
             announced = mine;
             neighbours.announce(mine);

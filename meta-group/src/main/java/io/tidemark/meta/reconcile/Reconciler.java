@@ -213,7 +213,10 @@ public final class Reconciler {
         } else if (step instanceof Step.RecordKind record) {
             begin(record.node(), () -> submit(new MetaCommand.PutNode(record.node())));
         } else if (step instanceof Step.RaiseFeatureLevel raise) {
-            begin(raise, () -> submit(new MetaCommand.RaiseFeatureLevel(raise.level())));
+            begin(
+                    raise,
+                    () -> submit(new MetaCommand.RaiseFeatureLevel(raise.level()))
+                            .thenRun(() -> LOG.info("the cluster has feature level {} now", raise.level())));
         }
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.raft.local;
 
 import io.tidemark.raft.AppliedEntry;
 import io.tidemark.raft.Command;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
@@ -100,7 +101,8 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
     }
 
     @Override
-    public CompletableFuture<R> propose(C command) {
+    public CompletableFuture<R> propose(C proposed) {
+        C command = Command.stamped(proposed, FeatureLevels.BUILD.newest());
         CompletableFuture<R> reply = new CompletableFuture<>();
         Bytes bytes = command.encode();
         synchronized (proposals) {

@@ -1,7 +1,6 @@
 package io.tidemark.raft.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.impl.PrivateFields;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.DataBlockingQueue;
 import org.slf4j.Logger;
@@ -60,9 +60,7 @@ final class Closing {
 
     /** Ratis tells nobody what its log has still to do. */
     private static Object read(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
+        return PrivateFields.field(owner.getClass(), name).get(owner);
     }
 
     /** Runs the action, and wakes up the logs' threads on another one. */

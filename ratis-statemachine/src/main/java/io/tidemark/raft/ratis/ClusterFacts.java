@@ -22,4 +22,12 @@ public interface ClusterFacts {
 
     /** Whether it is certain that no other node has a member of the group. */
     boolean isOnlyHolder(GroupId group);
+
+    /** The cluster's feature level as far as this node knows; 0 where it doesn't. */
+    default int featureLevel() {
+        return 0;
+    }
+
+    /** A group has committed an entry that only a newer build can apply. If this returns, the group's member stops. */
+    default void needsNewerBuild(String reason) {}
 }

@@ -20,10 +20,17 @@ final class DiskReserve {
     private static final long FILE_BYTES_MIN = 2L << 20;
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /** More than the store's write buffer: after a flush that found no room, RocksDB takes nothing until that much is free. */
+    private static final long GROWN_BYTES_MAX = 96L << 20;
+
     private final Path file;
     private final FileStore store;
     private final Disk disk;
     private final long fileBytes;
+
+    /** What the file grows to, by a chunk at each look, so that no start waits for it. */
+    private final long grownBytes;
+
     private volatile boolean full;
     private volatile long freeBytes;
 
@@ -33,6 +40,7 @@ final class DiskReserve {
         store = Files.getFileStore(directory);
         freeBytes = disk.freeBytes(store);
         fileBytes = Math.max(FILE_BYTES_MIN, Math.min(FILE_BYTES_MAX, store.getTotalSpace() / 16));
+        grownBytes = Math.max(fileBytes, Math.min(GROWN_BYTES_MAX, store.getTotalSpace() / 8));
     }
 
     /** Whether new messages must be refused. Any thread. */
@@ -46,33 +54,34 @@ final class DiskReserve {
     }
 
     /** Looks how much is free, every second. One thread at a time. */
-    void look() throws IOException {
+    void look(boolean storeFails) throws IOException {
         long free = disk.freeBytes(store);
         freeBytes = free;
         boolean held = Files.exists(file);
-        if (free < fileBytes / 2 && held) {
+        if (held && (free < fileBytes / 2 || storeFails && full)) {
+            long heldBytes = Files.size(file);
             Files.delete(file);
-            LOG.error("the disk is full: the reserve of {} MB is used now file={}", fileBytes >> 20, file);
+            LOG.error("the disk is full: the reserve of {} MB is used now file={}", heldBytes >> 20, file);
         }
         if (!full && free < 2 * fileBytes) {
             full = true;
             LOG.error("the disk is nearly full: new messages are refused free_mb={} file={}", free >> 20, file);
-        } else if (full && free > (held ? 3 : 4) * fileBytes) {
+        } else if (full && free > 3 * fileBytes + (held ? 0 : grownBytes)) {
             full = false;
             LOG.info("there is room on the disk again: messages are taken free_mb={}", free >> 20);
         }
-        if (!full && !held) {
+        if (!full && (Files.notExists(file) || Files.size(file) < grownBytes)) {
             allocate();
         }
     }
 
     /** Written rather than only made long: a file without blocks reserves nothing. */
     private void allocate() throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             ByteBuffer zeros = ByteBuffer.allocate(CHUNK_BYTES);
-            while (channel.position() < fileBytes) {
+            do {
                 channel.write(zeros.clear());
-            }
+            } while (channel.size() < fileBytes);
         } catch (IOException e) {
             Files.deleteIfExists(file);
             throw e;

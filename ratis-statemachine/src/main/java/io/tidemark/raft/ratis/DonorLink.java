@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.RangeDigests;
@@ -13,9 +14,10 @@ import io.tidemark.raft.ratis.proto.RangeRequest.Step;
 import io.tidemark.raft.ratis.proto.RangeRow;
 import io.tidemark.raft.ratis.proto.RangeRows;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.StoreFormat;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.Table;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -52,6 +54,9 @@ final class DonorLink implements AutoCloseable {
     private final RangeRequest.Builder request;
     private long receivedBytes;
 
+    /** Of the donor's tables, by name. */
+    private Map<String, Integer> versions = Map.of();
+
     /** @param isWanted asked before each question: there is no answer any more once it says no */
     DonorLink(RangeTransfer transfer, PeerId donor, GroupId group, BooleanSupplier isWanted) {
         this.transfer = transfer;
@@ -76,11 +81,26 @@ final class DonorLink implements AutoCloseable {
     long begin(long minIndex) throws InterruptedException {
         RangeReply reply =
                 ask(request.clone().setStep(Step.BEGIN).setMinIndex(minIndex).build());
-        if (reply.getFormat() != StoreFormat.CURRENT) {
-            throw new IllegalStateException("the donor's store has format " + reply.getFormat() + ", this one "
-                    + StoreFormat.CURRENT + ": all nodes must run one build");
+        if (!reply.containsTables(RaftTables.GROUP_STATE.name())) {
+            throw new IllegalStateException("the donor, of format " + reply.getFormat() + ", doesn't name its tables");
         }
+        versions = reply.getTablesMap();
         return reply.getIndex();
+    }
+
+    /** Throws {@link NewerFormatException} unless these tables can take all rows of the donor's. */
+    void checkFits(List<Table> tables) {
+        versions.forEach((name, version) -> tables.stream()
+                .filter(table -> table.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new NewerFormatException(
+                        "the donor has a table " + name + " that this build doesn't know: start a newer build"))
+                .checkReadable(version, "the donor"));
+    }
+
+    /** False where the donor's build is older than the table. */
+    boolean has(Table table) {
+        return versions.containsKey(table.name());
     }
 
     /** @param each whether there is a digest for each row */

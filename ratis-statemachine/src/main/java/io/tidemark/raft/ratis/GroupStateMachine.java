@@ -2,6 +2,7 @@ package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.AppliedEntry;
 import io.tidemark.raft.Command;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
@@ -9,6 +10,7 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
@@ -204,6 +206,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             } else {
                 EntryCodec.Decoded decoded = EntryCodec.decode(
                         entry.getStateMachineLogEntry().getLogData().toByteArray());
+                checkLevel(entry.getIndex(), decoded.header());
                 List<C> commands = new ArrayList<>(decoded.commands().size());
                 for (Bytes bytes : decoded.commands()) {
                     commands.add(spec.machine().decode(bytes));
@@ -220,6 +223,14 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         }
         if (own != null) {
             own.end(null);
+        }
+    }
+
+    private void checkLevel(long index, EntryHeader header) {
+        if (header.getFeatureLevel() > FeatureLevels.BUILD.newest()) {
+            throw new NewerFormatException("entry " + index + " of group " + spec.name() + " has feature level "
+                    + header.getFeatureLevel() + ", and this build speaks " + FeatureLevels.BUILD
+                    + ": start the build that the other nodes run");
         }
     }
 

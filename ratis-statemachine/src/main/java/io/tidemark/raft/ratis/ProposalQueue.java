@@ -31,6 +31,9 @@ final class ProposalQueue<C extends Command, R> {
                 List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended);
 
         void append(ProposedEntry<C, R> entry);
+
+        /** Runs it on this thread, which may be an event loop. False where it didn't: an append might wait for a vote's sync. */
+        boolean runIfFree(Runnable proposing);
     }
 
     static final int COMMAND_BYTES_MAX = RatisSettings.ENTRY_BYTES_MAX - (32 << 10);
@@ -72,7 +75,9 @@ final class ProposalQueue<C extends Command, R> {
         }
         CompletableFuture<R> reply = new CompletableFuture<>();
         proposals.add(new Proposal<>(command, bytes, reply));
-        pump();
+        if (!log.runIfFree(this::pump)) {
+            pumpAside();
+        }
         return reply;
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -156,9 +157,10 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
         }
     }
 
-    private static RangeReply begun(Transfer transfer) {
+    private RangeReply begun(Transfer transfer) {
         return RangeReply.newBuilder()
                 .setFormat(StoreFormat.CURRENT)
+                .putAllTables(tables.stream().collect(Collectors.toMap(Table::name, Table::version)))
                 .setIndex(transfer.index)
                 .build();
     }

@@ -40,9 +40,12 @@ final class RangeMirror {
 
     /** After this, the staged changes make the range the same as the donor's, byte for byte. */
     void run() throws InterruptedException {
+        donor.checkFits(tables);
         for (Table table : tables) {
             Table description = isWhole ? description(table) : null;
-            if (description != null) {
+            if (!donor.has(table)) {
+                staged.write(cleared(table, Bytes.EMPTY, null));
+            } else if (description != null && donor.has(description)) {
                 compare(table, description, Bytes.EMPTY, null);
             } else {
                 compare(table, table, Bytes.EMPTY, null);
@@ -112,10 +115,7 @@ final class RangeMirror {
     }
 
     private void fetch(Table table, Bytes first, @Nullable Bytes end) throws InterruptedException {
-        WriteBatch batch = staged.batch();
-        if (!isEmpty(table, first, end)) {
-            batch.deleteRange(table, first, end);
-        }
+        WriteBatch batch = cleared(table, first, end);
         for (Bytes from = first; from != null; ) {
             DonorLink.Rows part = donor.rows(table, from, end);
             for (RangeRow row : part.rows()) {
@@ -125,5 +125,13 @@ final class RangeMirror {
             batch = staged.batch();
             from = part.next();
         }
+    }
+
+    private WriteBatch cleared(Table table, Bytes first, @Nullable Bytes end) {
+        WriteBatch batch = staged.batch();
+        if (!isEmpty(table, first, end)) {
+            batch.deleteRange(table, first, end);
+        }
+        return batch;
     }
 }

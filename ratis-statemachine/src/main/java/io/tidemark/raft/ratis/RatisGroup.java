@@ -1,6 +1,7 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.Command;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
@@ -12,6 +13,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.ProposedEntry.Proposal;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.View;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -129,7 +131,20 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public CompletableFuture<R> propose(C command) {
-        return queue.propose(command);
+        return queue.propose(Command.stamped(command, featureLevel()));
+    }
+
+    private int featureLevel() {
+        return FeatureLevels.BUILD.inUse(host.cluster().featureLevel());
+    }
+
+    @Override
+    public boolean runIfFree(Runnable proposing) {
+        return division() instanceof ShortcutDivision open
+                && open.eventLoops().pass(() -> {
+                    proposing.run();
+                    return true;
+                });
     }
 
     @Override
@@ -222,6 +237,7 @@ final class RatisGroup<C extends Command, R, E>
                 .setTerm(readyTerm)
                 .setCommitIndex(commitIndex())
                 .setTimeNanos(lastStampNanos)
+                .setFeatureLevel(featureLevel())
                 .build();
         return new ProposedEntry<>(header, proposals, ended);
     }
@@ -365,6 +381,9 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public void failed(Throwable cause) {
+        if (cause instanceof NewerFormatException) {
+            host.cluster().needsNewerBuild(String.valueOf(cause.getMessage()));
+        }
         if (cause instanceof IOException) {
             host.healing().logFailed(this);
         }

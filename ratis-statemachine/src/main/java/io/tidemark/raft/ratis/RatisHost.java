@@ -59,6 +59,9 @@ public final class RatisHost implements GroupHost {
 
     private static final long DISK_WATCH_MILLIS = 250;
 
+    /** A snapshot of a running node is recognised as an older copy if the node ran so long behind it. */
+    private static final long PROGRESS_SECONDS = 30;
+
     /** Under way at once, of all groups; more of them only wait for a processor. */
     private static final int ENTRIES_PER_PROCESSOR = 2;
 
@@ -74,6 +77,7 @@ public final class RatisHost implements GroupHost {
     private final RangeFetch.Surroundings fetching;
     private final DiskReserve reserve;
     private final Runs runs;
+    private final Votes votes;
     private final StoreWatch storeWatch;
     private final CompletableFuture<Void> storeLost = new CompletableFuture<>();
     private final Budget budget = new Budget(BYTES_IN_FLIGHT_MAX, null);
@@ -128,6 +132,7 @@ public final class RatisHost implements GroupHost {
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
         runs = new Runs(config.directory(), config.self(), config.cluster()::clusterId, slow);
+        votes = new Votes(groups, files, disk, reserve, runs);
         int port = config.port() != 0 ? config.port() : files.portDrawn();
         RaftProperties properties = RatisSettings.create();
         RatisSettings.storage(properties, files.scan());
@@ -140,7 +145,7 @@ public final class RatisHost implements GroupHost {
                 config.tls(),
                 reachable::contains,
                 slow,
-                new Votes(groups, files, disk, reserve, runs),
+                votes,
                 runs);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
@@ -165,6 +170,8 @@ public final class RatisHost implements GroupHost {
         upkeep.scheduleWithFixedDelay(
                 guarded(this::watchDisks), DISK_WATCH_MILLIS, DISK_WATCH_MILLIS, TimeUnit.MILLISECONDS);
         upkeep.scheduleWithFixedDelay(guarded(pace::look), PATIENCE_MILLIS, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        upkeep.scheduleWithFixedDelay(
+                guarded(() -> slow.execute(this::advanceRun)), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
         LOG.info("raft listens peer={} address={}", config.self(), address);
     }
 
@@ -420,11 +427,12 @@ public final class RatisHost implements GroupHost {
 
     private void upkeep() {
         try {
-            reserve.look();
+            reserve.look(store.isFailing());
         } catch (IOException e) {
             LOG.warn("can't keep a reserve on the disk cause={}", e.toString());
         }
         healing.look();
+        votes.noteCaughtUp();
         if (storeWatch.isLost(System.nanoTime())) {
             storeLost.complete(null);
         }
@@ -452,6 +460,16 @@ public final class RatisHost implements GroupHost {
         return group != null && group.hasCaughtUp();
     }
 
+    void advanceRun() {
+        runs.advance();
+        calls.transport().tellProgress();
+    }
+
+    @Override
+    public boolean isOlderCopy() {
+        return runs.isOutdated();
+    }
+
     /** Knows whether this node's directory is an older copy. */
     public Runs runs() {
         return runs;
@@ -469,6 +487,7 @@ public final class RatisHost implements GroupHost {
         }
         tasks.close();
         upkeep.shutdownNow();
+        votes.noteCaughtUp();
         groups.values().forEach(RatisGroup::stop);
         try {
             new Closing(calls, groups.values()).run(slow, server::close);
@@ -476,7 +495,7 @@ public final class RatisHost implements GroupHost {
             LOG.warn("raft server didn't close cleanly", e);
         }
         donor.close();
-        runs.flush();
+        runs.close();
         slow.shutdownNow();
         quick.shutdown();
     }
@@ -501,6 +520,10 @@ public final class RatisHost implements GroupHost {
         if (!address.isEmpty()) {
             calls.transport().reach(peer, address);
         }
+    }
+
+    ClusterFacts cluster() {
+        return config.cluster();
     }
 
     RatisCalls calls() {

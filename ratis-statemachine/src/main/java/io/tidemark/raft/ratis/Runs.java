@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis;
 
+import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.raft.ratis.transport.Introductions;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,9 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out that this node's directory is an older copy, which lacks what the node has acknowledged since. Each start draws a
- * number and keeps it in the file {@code runs}; nodes remember each other's last numbers, and say them on each new connection,
- * before any vote. A node that hears of a run of its own which its directory doesn't know is outdated, and the file of that
- * name says so until it has caught up. Any thread.
+ * number, whose low bits count up while the node runs, and keeps it in the file {@code runs}; nodes remember each other's last
+ * numbers, and say them on each new connection, before any vote. A node that hears of a run of its own which its directory
+ * doesn't know, or not that far, is outdated. The file of that name says so, and lists the groups that have caught up, until
+ * all have. Any thread.
  */
 public final class Runs implements Introductions {
     private static final Logger LOG = LoggerFactory.getLogger(Runs.class);
@@ -34,12 +38,18 @@ public final class Runs implements Introductions {
     /** Runs of each other node. More than one, because an older copy may end before it has noted what it was told. */
     private static final int REMEMBERED = 16;
 
+    /** The part of a run's number that counts. */
+    private static final int AGE_BITS = 24;
+
     private final Path file;
     private final Path mark;
     private final long self;
     private final Supplier<String> clusterId;
     private final Executor slow;
-    private final long run;
+    private final long drawn = new SecureRandom().nextLong() << AGE_BITS;
+
+    /** As far as it is durable; 0 where nothing of it is. */
+    private volatile long run;
 
     /** Held while the files are written; taken before this object's monitor, which event loops need. */
     private final Object writing = new Object();
@@ -49,6 +59,12 @@ public final class Runs implements Introductions {
 
     private final AtomicBoolean isChanged = new AtomicBoolean();
     private volatile boolean isOutdated;
+
+    /** The ids of an older copy's groups that lack nothing any more; guarded by this. */
+    private final Set<String> whole = new TreeSet<>();
+
+    /** Guarded by {@link #writing}. */
+    private boolean isClosed;
 
     Runs(Path directory, PeerId self, Supplier<String> clusterId, Executor slow) throws IOException {
         this.self = Introductions.digest(self.toString());
@@ -63,15 +79,36 @@ public final class Runs implements Introductions {
         }
         if (Files.exists(mark)) {
             outdated();
+            GroupFiles.text(mark).lines().forEach(whole::add);
         }
-        long drawn = new SecureRandom().nextLong();
-        of(this.self).add(drawn);
-        run = save() ? drawn : 0;
+        advance();
     }
 
-    /** Whether the directory is known to be an older copy, and hasn't {@link #caughtUp}. */
+    /** Counts this run up, so that a copy of the directory from before is an older one. Waits for the disk. */
+    void advance() {
+        synchronized (writing) {
+            long next = run == 0 ? drawn : run + 1;
+            learn(self, next);
+            if (!isClosed && save()) {
+                run = next;
+            }
+        }
+    }
+
+    /** Whether the group's member may lack what it has acknowledged. */
+    synchronized boolean mayLack(GroupId group) {
+        return isOutdated && !whole.contains(group.toString());
+    }
+
+    /** Whether the directory is known to be an older copy, and hasn't {@link #caughtUp()}. */
     public boolean isOutdated() {
         return isOutdated;
+    }
+
+    /** The group's member holds what the group has committed. */
+    synchronized void caughtUp(GroupId group) {
+        whole.add(group.toString());
+        saveSoon();
     }
 
     /** Each member that this node should have holds what its group has committed. */
@@ -94,21 +131,32 @@ public final class Runs implements Introductions {
 
     @Override
     public synchronized void heard(Introduction theirs) {
-        List<Long> own = of(self);
-        List<Long> missed = theirs.getReceiverRunsList().stream()
-                .filter(met -> !own.contains(met))
-                .toList();
-        if (theirs.getReceiver() == self && !missed.isEmpty()) {
+        boolean hasMissed = false;
+        if (theirs.getReceiver() == self) {
+            for (long met : theirs.getReceiverRunsList()) {
+                hasMissed |= learn(self, met);
+            }
+        }
+        if (hasMissed) {
             outdated();
-            own.addAll(missed);
             saveSoon();
         }
-        List<Long> others = of(theirs.getSender());
-        if (theirs.getSender() != self && theirs.getRun() != 0 && !others.contains(theirs.getRun())) {
-            others.add(theirs.getRun());
+        if (theirs.getSender() != self && theirs.getRun() != 0 && learn(theirs.getSender(), theirs.getRun())) {
+            List<Long> others = of(theirs.getSender());
             others.subList(0, Math.max(0, others.size() - REMEMBERED)).clear();
             saveSoon();
         }
+    }
+
+    /** False where the node's run was known that far. */
+    private synchronized boolean learn(long node, long number) {
+        List<Long> runs = of(node);
+        runs.removeIf(met -> isSameRun(met, number) && met < number);
+        return runs.stream().noneMatch(met -> isSameRun(met, number)) && runs.add(number);
+    }
+
+    private static boolean isSameRun(long one, long other) {
+        return one >>> AGE_BITS == other >>> AGE_BITS;
     }
 
     private List<Long> of(long node) {
@@ -117,6 +165,7 @@ public final class Runs implements Introductions {
 
     private void outdated() {
         isOutdated = true;
+        whole.clear();
         LOG.error(
                 "this node runs on an older copy of its directory, and has no vote until it has caught up: start all"
                         + " other nodes. If they are older copies or lost, stop this node, delete {} and start it: what"
@@ -124,10 +173,17 @@ public final class Runs implements Introductions {
                 mark);
     }
 
-    /** Writes what isn't written yet, and waits for a write that is under way. */
-    void flush() {
+    /** Writes what isn't written yet, and nothing afterwards: the files are the next start's. */
+    void close() {
         synchronized (writing) {
-            if (isChanged.getAndSet(false)) {
+            flush();
+            isClosed = true;
+        }
+    }
+
+    private void flush() {
+        synchronized (writing) {
+            if (!isClosed && isChanged.getAndSet(false)) {
                 save();
             }
         }
@@ -148,7 +204,7 @@ public final class Runs implements Introductions {
             String text = text(); // First: a run that was missed is written only behind the mark.
             try {
                 if (isOutdated) {
-                    DurableFiles.write(mark, "");
+                    DurableFiles.write(mark, wholeGroups());
                 } else {
                     Files.deleteIfExists(mark);
                 }
@@ -165,5 +221,9 @@ public final class Runs implements Introductions {
         StringBuilder text = new StringBuilder();
         known.forEach((node, runs) -> runs.forEach(one -> text.append(String.format("%016x %016x\n", node, one))));
         return text.toString();
+    }
+
+    private synchronized String wholeGroups() {
+        return String.join("\n", whole);
     }
 }

@@ -25,13 +25,23 @@ record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk di
     @Override
     public void checkMayVote(GroupId id) throws IOException {
         RatisGroup<?, ?, ?> group = groups.get(id);
-        if (runs.isOutdated() && group != null && !group.hasCaughtUp() && !needsAllVoters(group)) {
+        if (runs.mayLack(id) && group != null && !group.hasCaughtUp()) {
             throw new IOException("an older copy of a directory has no vote before it has caught up");
         }
     }
 
-    /** Of two voters, the other one holds all that was committed, and nobody is elected without it. */
-    private static boolean needsAllVoters(RatisGroup<?, ?, ?> group) {
-        return group.voters().stream().allMatch(voters -> voters.size() <= 2);
+    @Override
+    public boolean needsAllVoters(GroupId id) {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        return group != null && group.voters().stream().allMatch(voters -> !voters.isEmpty() && voters.size() <= 2);
+    }
+
+    /** On an older copy, notes the members that have caught up: they keep their votes over a restart. */
+    void noteCaughtUp() {
+        groups.forEach((id, group) -> {
+            if (runs.mayLack(id) && group.hasCaughtUp()) {
+                runs.caughtUp(id);
+            }
+        });
     }
 }

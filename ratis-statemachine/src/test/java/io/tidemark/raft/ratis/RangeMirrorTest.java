@@ -11,6 +11,7 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
@@ -222,6 +223,29 @@ class RangeMirrorTest {
             assertThat(received.get(0)).isGreaterThan(8_000_000);
             assertThat(next.receivedBytes()).isLessThan(16_000_000);
         }
+        assertThat(GroupContent.of(own.open(GROUP.toString()), TABLES))
+                .isEqualTo(GroupContent.of(theirs.open(GROUP.toString()), TABLES));
+    }
+
+    @Test
+    void aDonorsRowsAreTakenUnlessTheyAreOfANewerBuild() throws InterruptedException {
+        Table added = new Table("added", Table.Values.SMALL);
+        Table olderIndex = new Table(INDEX.name(), INDEX.values(), "", 0);
+        fill(theirs, 3, 10);
+        try (DonorLink link = new DonorLink(transfer, DONOR, GROUP, () -> true);
+                StagedRange staged = own.stage(GROUP.toString())) {
+            link.begin(0);
+            for (List<Table> older :
+                    List.of(TABLES.subList(0, 3), List.of(BLOCK_INFO, BLOCKS, RaftTables.GROUP_STATE, olderIndex))) {
+                assertThatThrownBy(new RangeMirror(link, older, staged.batch(), staged, false)::run)
+                        .isInstanceOf(NewerFormatException.class)
+                        .hasMessageContaining("table index");
+            }
+            List<Table> newer = List.of(added, BLOCK_INFO, BLOCKS, RaftTables.GROUP_STATE, INDEX);
+            new RangeMirror(link, newer, staged.batch(), staged, false).run();
+            staged.commit();
+        }
+
         assertThat(GroupContent.of(own.open(GROUP.toString()), TABLES))
                 .isEqualTo(GroupContent.of(theirs.open(GROUP.toString()), TABLES));
     }

@@ -1,6 +1,8 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
+import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,11 +15,18 @@ record RawFrame(int kind, long number, Bytes payload) {
     static final int VOTE = 3;
     static final int PULSE = 7;
     static final int ENTRIES = 9;
+    static final int UNANIMOUS_VOTE = 10;
     static final int ANSWER = 16;
 
     private static final int HELLO = 1;
     private static final int PROOF = 8;
     private static final Bytes VERSION = Bytes.utf8("tidemark-raft 4");
+
+    private static final Bytes INTRODUCTION = Bytes.wrap(Introduction.newBuilder()
+            .setOldestLevel(FeatureLevels.BUILD.oldest())
+            .setNewestLevel(FeatureLevels.BUILD.newest())
+            .build()
+            .toByteArray());
 
     static RawFrame read(DataInputStream in) throws IOException {
         int size = in.readInt();
@@ -41,7 +50,7 @@ record RawFrame(int kind, long number, Bytes payload) {
         byte[] theirs = Arrays.copyOf(greeting, ClusterSecret.NONCE_BYTES);
         byte[] proofs = Arrays.copyOfRange(greeting, ClusterSecret.NONCE_BYTES, greeting.length);
         byte[] proof = TestNode.OPEN.answer(nonce, theirs, proofs).orElseThrow();
-        new RawFrame(PROOF, 1, Bytes.wrap(proof)).write(out);
+        new RawFrame(PROOF, 1, Bytes.wrap(proof).concat(INTRODUCTION)).write(out);
         read(in); // The node's introduction.
     }
 
@@ -53,6 +62,6 @@ record RawFrame(int kind, long number, Bytes payload) {
         Bytes proofs = Bytes.wrap(TestNode.OPEN.acceptingProofs(theirs, nonce));
         new RawFrame(HELLO, 1, Bytes.wrap(nonce).concat(proofs)).write(out);
         read(in); // The node's proof.
-        new RawFrame(ANSWER, 1, Bytes.EMPTY).write(out);
+        new RawFrame(ANSWER, 1, INTRODUCTION).write(out);
     }
 }

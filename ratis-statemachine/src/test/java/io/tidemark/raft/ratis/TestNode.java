@@ -35,6 +35,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     volatile Disk disk = Disk.REAL;
     volatile String clusterId = "one";
     volatile boolean isAlone;
+    final CompletableFuture<String> tooOld = new CompletableFuture<>();
 
     /** At most so much is free on the disk. */
     volatile long freeBytes = Long.MAX_VALUE;
@@ -184,5 +185,10 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     @Override
     public boolean isOnlyHolder(GroupId group) {
         return isAlone;
+    }
+
+    @Override
+    public void needsNewerBuild(String reason) {
+        tooOld.complete(reason);
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.storage.rocks;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.NotInMemoryException;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
@@ -214,12 +215,19 @@ final class Database {
     void flush() {
         enter();
         try {
+            flushWhileKeptOpen();
+        } finally {
+            leave();
+        }
+    }
+
+    /** For one who keeps the database from being closed: inside it, a flush holds up {@link #exclusively} and all behind that. */
+    void flushWhileKeptOpen() {
+        try {
             rocks.flush(wholeFlush, handles);
             failing = false;
         } catch (RocksDBException e) {
             throw writeFailure("flush", e);
-        } finally {
-            leave();
         }
     }
 
@@ -307,7 +315,7 @@ final class Database {
         }
         for (String found : familiesOnDisk(directory)) {
             if (!names.contains(found)) {
-                throw new IllegalStateException(directory + " has a table that isn't known: " + found);
+                throw new NewerFormatException(directory + " has a table that isn't known: " + found);
             }
         }
         return all;

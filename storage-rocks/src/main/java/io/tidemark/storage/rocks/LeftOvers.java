@@ -1,19 +1,26 @@
 package io.tidemark.storage.rocks;
 
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What stands in ranges that are nobody's: a staged range that wasn't committed, a dropped one. */
 final class LeftOvers {
+    private static final Logger LOG = LoggerFactory.getLogger(LeftOvers.class);
+
     private LeftOvers() {}
 
     /** The numbers of the ranges with content, but for the live ones. One look per range and table. */
-    static List<Integer> find(Database database, Set<Integer> live) {
+    static List<Integer> find(Database database, NavigableSet<Integer> live) {
         Set<Integer> found = new TreeSet<>();
         for (Table table : database.tables()) {
             addFrom(database, table, live, found);
@@ -22,20 +29,35 @@ final class LeftOvers {
         return new ArrayList<>(found);
     }
 
-    private static void addFrom(Database database, Table table, Set<Integer> live, Set<Integer> found) {
+    /** Damage is passed over: it is the trouble of the owner that reads there, and no reason to keep all others closed. */
+    private static void addFrom(Database database, Table table, NavigableSet<Integer> live, Set<Integer> found) {
+        for (int from = 0; ; ) {
+            Integer range;
+            try {
+                range = firstRange(database, table, from);
+            } catch (CorruptException e) {
+                LOG.warn("the store has damaged bytes cause={}", e.getMessage());
+                range = live.ceiling(from);
+            }
+            if (range == null) {
+                return;
+            }
+            if (!live.contains(range)) {
+                found.add(range);
+            }
+            from = range + 1;
+        }
+    }
+
+    /** The first range from that one on with a row in the table; null where there is none. */
+    private static @Nullable Integer firstRange(Database database, Table table, int from) {
         database.enter();
         try (RocksIterator entries = database.rocks().newIterator(database.family(table), database.latest())) {
-            entries.seekToFirst();
-            while (entries.isValid()) {
-                int range = RangeKeys.range(entries.key());
-                if (!live.contains(range)) {
-                    found.add(range);
-                }
-                entries.seek(RangeKeys.end(range, null));
-            }
+            entries.seek(RangeKeys.begin(from));
             entries.status();
+            return entries.isValid() ? RangeKeys.range(entries.key()) : null;
         } catch (RocksDBException e) {
-            throw Database.failure("look through " + table.name(), e);
+            throw Database.readFailure("look through " + table.name(), e);
         } finally {
             database.leave();
         }

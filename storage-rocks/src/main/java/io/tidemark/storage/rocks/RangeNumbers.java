@@ -4,6 +4,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Table;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  *   1, owner       the owner's number (4)
  *   2              there where deleted ranges leave no files behind; a store of before may have some
  *   3, owner       the number of the range with changes that are being made to the owner's (4)
+ *   4, table       the version of the table's rows (4); 1 where there is none
  * </pre>
  */
 final class RangeNumbers {
@@ -28,6 +30,7 @@ final class RangeNumbers {
 
     private static final Bytes NOTHING_LEAKED_KEY = new BytesWriter(1).u8(2).toBytes();
     private static final Bytes AMENDED_PREFIX = new BytesWriter(1).u8(3).toBytes();
+    private static final Bytes VERSION_PREFIX = new BytesWriter(1).u8(4).toBytes();
 
     private final Database database;
     private int next;
@@ -54,6 +57,17 @@ final class RangeNumbers {
         }
         if (stored == null) {
             noteNothingLeaked();
+        }
+    }
+
+    /** Refuses tables with rows that are too new, then notes this build's versions: no row is durable before its version. */
+    void enterTables() {
+        Map<String, Integer> stored = read(VERSION_PREFIX);
+        database.tables().forEach(table -> table.checkReadable(stored.getOrDefault(table.name(), 1), "the store"));
+        for (Table table : database.tables()) {
+            if (stored.getOrDefault(table.name(), 0) < table.version()) {
+                put(VERSION_PREFIX.concat(Bytes.utf8(table.name())), table.version());
+            }
         }
     }
 
@@ -119,10 +133,8 @@ final class RangeNumbers {
     }
 
     /**
-     * Takes the range from its owner, durably, and deletes what is in it. After a power cut it may be there again, but
-     * nobody's.
-     */
-    void remove(String owner, int number) {
+     * Takes the range from its owner, durably. */
+    void remove(String owner) {
         database.enter();
         try (NativeBatch own = new NativeBatch(database, OWN_RANGE, 0)) {
             own.delete(Database.RANGES, ownerKey(owner));
@@ -130,7 +142,6 @@ final class RangeNumbers {
         } finally {
             database.leave();
         }
-        delete(number);
     }
 
     /** Deletes what is in the range. */

@@ -127,7 +127,7 @@ final class Reclaimer implements AutoCloseable {
             restsUntilNanos = System.nanoTime() + restNanos();
         }
         try {
-            database.flush(); // A deletion that is still in memory deletes nothing on disk.
+            database.flushWhileKeptOpen(); // A deletion that is still in memory deletes nothing on disk.
             for (Span span : ranges) {
                 compact(span);
             }
@@ -182,8 +182,8 @@ final class Reclaimer implements AutoCloseable {
 
     private void rewrite(Table table) throws RocksDBException {
         LOG.info("large values are written anew, to free what was deleted before table={}", table.name());
-        collectFrom(table, 1);
         try {
+            collectFrom(table, 1);
             database.rocks().compactRange(database.family(table), null, null, whole);
         } finally {
             collectFrom(table, Database.BLOB_COLLECTION_AGE_CUTOFF);

@@ -29,9 +29,15 @@ public record RocksOptions(
 
     static RocksOptions forMachine(long heapBytes, int processors) {
         long readCacheBytes = Math.max(READ_CACHE_BYTES_MIN, heapBytes / 8);
-        // One of them flushes: with two others, a long compaction keeps no short one waiting.
+        // One of them flushes; RocksDB runs more than one compaction only when writes are about to stall.
         int jobs = Math.max(3, Math.min(8, processors));
         return new RocksOptions(WRITE_BUFFER_BYTES + readCacheBytes, WRITE_BUFFER_BYTES, jobs, null);
+    }
+
+    /** After a full disk RocksDB goes on only once a write buffer's size is free: a small disk's reserve must be more than that. */
+    public RocksOptions onDiskOf(long totalBytes) {
+        long fitting = totalBytes <= 0 ? writeBufferBytes : Math.min(writeBufferBytes, totalBytes / 16);
+        return new RocksOptions(blockCacheBytes, fitting, backgroundJobs, nativeLibraryDirectory);
     }
 
     public RocksOptions withNativeLibraryDirectory(Path directory) {

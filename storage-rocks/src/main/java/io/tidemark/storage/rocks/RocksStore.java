@@ -1,5 +1,6 @@
 package io.tidemark.storage.rocks;
 
+import io.tidemark.storage.DurableFiles;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.StorageException;
@@ -7,15 +8,16 @@ import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +41,28 @@ public final class RocksStore implements Store {
     /** Changes that an error has interrupted: they are half made. */
     private final List<Amendment> interrupted = new ArrayList<>();
 
+    /**
+     * What takes back commits whose flush has failed. RocksDB refuses writes then, and makes the commit durable all the same
+     * when it goes on. So these are written before the next flush, and before anything else is done with ranges.
+     */
+    private final Queue<Runnable> takeBacks = new ConcurrentLinkedQueue<>();
+
     private final Reclaimer reclaimer;
     private boolean closed;
 
     private RocksStore(Database database) {
         this.database = database;
         this.numbers = new RangeNumbers(database);
+        numbers.enterTables();
         this.reclaimer = new Reclaimer(database);
-        numbers.read().forEach((owner, number) -> addLive(owner, new Range(number)));
-        finishAmending();
-        deleteLeftOvers();
+        try {
+            numbers.read().forEach((owner, number) -> addLive(owner, new Range(number)));
+            finishAmending();
+            deleteLeftOvers();
+        } catch (RuntimeException e) {
+            reclaimer.close();
+            throw e;
+        }
         if (numbers.mayHaveLeaked()) {
             reclaimer.rewriteLargeValues(numbers::noteNothingLeaked);
         }
@@ -61,7 +75,7 @@ public final class RocksStore implements Store {
      */
     public static RocksStore open(Path directory, List<Table> tables, RocksOptions options) {
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
         } catch (IOException e) {
             throw new StorageException("can't make " + directory, e);
         }
@@ -92,6 +106,7 @@ public final class RocksStore implements Store {
             if (found != null) {
                 return found;
             }
+            writeTakeBacks();
             int number = numbers.take();
             // No flush: whose range it is gets durable with what is in it, never later.
             numbers.assign(owner, number);
@@ -142,15 +157,18 @@ public final class RocksStore implements Store {
     public void destroy(String owner) {
         structure.lock();
         try {
-            LiveRange removed = live.remove(owner);
+            writeTakeBacks();
+            LiveRange removed = live.get(owner);
             if (removed != null) {
-                if (interrupted.removeIf(amendment -> amendment.owner().equals(owner))) {
+                numbers.remove(owner); // First: where it fails, a repetition must find the range.
+                if (interrupted.stream().anyMatch(amendment -> amendment.owner().equals(owner))) {
                     numbers.endAmending(owner);
+                    interrupted.removeIf(amendment -> amendment.owner().equals(owner));
                 }
+                live.remove(owner);
                 Range range = removed.range();
                 removed.switchTo(null);
-                numbers.remove(owner, range.number());
-                range.dropped(() -> reclaimer.reclaim(range.number()));
+                drop(range);
             }
         } finally {
             structure.unlock();
@@ -161,6 +179,7 @@ public final class RocksStore implements Store {
     public void flush() {
         structure.lock();
         try {
+            writeTakeBacks();
             while (!interrupted.isEmpty()) {
                 finishChanges(interrupted.remove(0));
             }
@@ -238,10 +257,17 @@ public final class RocksStore implements Store {
         structure.lock();
         try {
             Range range = staged.range();
-            numbers.assign(staged.owner(), range.number());
-            flush();
             LiveRange current = live.get(staged.owner());
             Range old = current == null ? null : current.range();
+            writeTakeBacks();
+            numbers.assign(staged.owner(), range.number());
+            flushOrTakeBack(() -> {
+                if (old == null) {
+                    numbers.remove(staged.owner());
+                } else {
+                    numbers.assign(staged.owner(), old.number());
+                }
+            });
             if (current == null) {
                 addLive(staged.owner(), range);
             } else {
@@ -249,6 +275,30 @@ public final class RocksStore implements Store {
             }
             staged.switchTo(null);
             drop(old);
+        } finally {
+            structure.unlock();
+        }
+    }
+
+    private void flushOrTakeBack(Runnable takeBack) {
+        try {
+            flush();
+        } catch (RuntimeException e) {
+            takeBacks.add(takeBack);
+            throw e;
+        }
+    }
+
+    private void writeTakeBacks() {
+        if (takeBacks.isEmpty()) {
+            return;
+        }
+        structure.lock();
+        try {
+            while (!takeBacks.isEmpty()) {
+                takeBacks.element().run();
+                takeBacks.remove();
+            }
         } finally {
             structure.unlock();
         }
@@ -272,13 +322,9 @@ public final class RocksStore implements Store {
     void beginChanges(Amendment amendment) {
         structure.lock();
         try {
+            writeTakeBacks();
             numbers.beginAmending(amendment.owner(), amendment.changes().range().number());
-            try {
-                flush();
-            } catch (RuntimeException e) {
-                numbers.endAmending(amendment.owner());
-                throw e;
-            }
+            flushOrTakeBack(() -> numbers.endAmending(amendment.owner()));
             target(amendment).showAsItIs();
         } finally {
             structure.unlock();
@@ -329,6 +375,7 @@ public final class RocksStore implements Store {
         structure.lock();
         try {
             if (!closed && !staged.isGone()) {
+                writeTakeBacks();
                 Range range = staged.range();
                 staged.switchTo(null);
                 drop(range);
@@ -393,6 +440,7 @@ public final class RocksStore implements Store {
 
         @Override
         public void write(WriteBatch batch) {
+            writeTakeBacks();
             content.write(batch);
         }
 

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.NotInMemoryException;
 import io.tidemark.storage.Reads;
+import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.StoreContractTest;
 import io.tidemark.storage.Table;
@@ -15,6 +18,7 @@ import io.tidemark.storage.View;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -228,5 +232,53 @@ class RocksStoreTest extends StoreContractTest {
 
         awaitDisk(5);
         assertThat(store.open("small").get(LARGE, Bytes.wrap(new byte[] {7}))).isEqualTo(Bytes.wrap(new byte[1000]));
+    }
+
+    @Test
+    void rowsOfANewerVersionAreRefusedAndOlderOnesOpened() {
+        List<Table> newer = List.of(new Table(SMALL.name(), SMALL.values(), "", 2), LARGE);
+        put(store.open("a"), "k", "v");
+        store.close();
+        RocksStore.open(directory, newer, MODEST).close();
+
+        assertThatThrownBy(this::openStore)
+                .isInstanceOf(NewerFormatException.class)
+                .hasMessageContaining("version 2 in table small");
+
+        store = RocksStore.open(directory, newer, MODEST);
+        assertThat(store.open("a").get(newer.get(0), bytes("k"))).isEqualTo(bytes("v"));
+    }
+
+    @Test
+    void aDamagedFirstValueCostsOnlyItsOwner() throws IOException {
+        put("hit", 0, 10_000);
+        put("sound", 0, 10_000);
+        store.close();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.blob")) {
+            for (Path file : files) {
+                byte[] content = Files.readAllBytes(file);
+                content[5000] = 1;
+                Files.write(file, content);
+            }
+        }
+
+        store = openStore();
+
+        Bytes key = Bytes.wrap(new byte[1]);
+        assertThat(store.open("sound").get(LARGE, key)).isNotNull();
+        assertThatThrownBy(() -> store.open("hit").get(LARGE, key)).isInstanceOf(CorruptException.class);
+    }
+
+    @Test
+    void aDestructionThatFailsLeavesTheRangeToItsRepetition(@TempDir Path elsewhere) throws IOException {
+        put(store.open("a"), "k", "v");
+        Path away = Files.move(directory, elsewhere.resolve("away"));
+        assertThatThrownBy(store::flush).isInstanceOf(StorageException.class);
+        Files.move(away, directory);
+
+        assertThatThrownBy(() -> store.destroy("a")).isInstanceOf(StorageException.class);
+
+        assertThat(store.owners()).contains("a");
+        cutPower(store);
     }
 }

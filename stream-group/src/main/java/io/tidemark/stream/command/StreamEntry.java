@@ -1,6 +1,7 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.raft.Command;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.storage.Bytes;
 
 /**
@@ -9,8 +10,15 @@ import io.tidemark.storage.Bytes;
  * @param stream the number that the meta group counted for the stream
  */
 public record StreamEntry(int stream, StreamCommand command, Rules rules) implements Command {
+    /** With rules that each linked node can read; the group that it is proposed to puts in those of the cluster's level. */
     public StreamEntry(int stream, StreamCommand command) {
-        this(stream, command, Rules.CURRENT);
+        this(stream, command, Rules.at(FeatureLevels.BUILD.oldest()));
+    }
+
+    @Override
+    public StreamEntry atLevel(int level) {
+        Rules wanted = Rules.at(level);
+        return wanted == rules ? this : new StreamEntry(stream, command, wanted);
     }
 
     @Override

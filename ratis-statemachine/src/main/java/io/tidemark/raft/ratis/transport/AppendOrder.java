@@ -51,7 +51,7 @@ final class AppendOrder {
     }
 
     /** An append that throws, as one does that meets a closing log, has failed like any other: its leader is told. */
-    static <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> append) {
+    private static <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> append) {
         try {
             return append.get();
         } catch (RuntimeException | Error e) {

@@ -1,7 +1,6 @@
 package io.tidemark.raft.ratis.transport;
 
 import io.tidemark.raft.GroupId;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -10,15 +9,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ShortcutDivision;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Elects without waiting for a time-out where a leader's connection has ended, as it does when its process dies. The followers
  * stand one after the other. Where the leader lives after all, those who still hear it refuse the pre-vote, and no term is lost.
  */
 final class EarlyElections {
-    private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
 
     /** For the other followers to see their connections end. */
     private static final long FIRST_MILLIS = 20;
@@ -28,20 +24,14 @@ final class EarlyElections {
     private EarlyElections() {}
 
     /** Any thread. */
-    static void without(RaftPeerId leader, Inbound.Desk desk) {
+    static void without(RaftPeerId leader, Desk desk) {
         after(0, desk, () -> desk.server().getGroupIds().forEach(group -> doubt(leader, group, desk)));
     }
 
-    private static void doubt(RaftPeerId leader, RaftGroupId group, Inbound.Desk desk) {
-        try {
-            if (desk.isOpen().test(new GroupId(group.getUuid()))
-                    && desk.server().getDivision(group) instanceof ShortcutDivision division
-                    && division.doubt(leader)
-                    && desk.votes().mayTakeOver()) {
-                after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), desk, division::standIfInDoubt);
-            }
-        } catch (IOException e) {
-            LOG.debug("closed meanwhile group={}", group, e);
+    private static void doubt(RaftPeerId leader, RaftGroupId group, Desk desk) {
+        ShortcutDivision division = desk.division(new GroupId(group.getUuid()));
+        if (division != null && division.doubt(leader) && desk.votes().mayTakeOver()) {
+            after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), desk, division::standIfInDoubt);
         }
     }
 
@@ -58,7 +48,7 @@ final class EarlyElections {
                 place + division.getMemberId().getGroupId().getUuid().hashCode(), Math.max(1, left.size()));
     }
 
-    private static void after(long millis, Inbound.Desk desk, Runnable task) {
+    private static void after(long millis, Desk desk, Runnable task) {
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, desk.aside())
                 .execute(task);
     }

@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Gate;
 import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -64,6 +65,9 @@ final class FollowerFeed extends LogAppenderBase {
 
     private final PeerLink link;
     private final Lane lane;
+    private final Executor aside;
+    private final Gate eventLoops;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final UUID group;
     private final AtomicBoolean woken = new AtomicBoolean();
     private final Runnable wake = this::wake;
@@ -102,6 +106,8 @@ final class FollowerFeed extends LogAppenderBase {
         super(division, leader, follower);
         this.link = link;
         lane = new Lane(aside);
+        this.aside = aside;
+        eventLoops = ((ShortcutDivision) division).eventLoops();
         group = division.getMemberId().getGroupId().getUuid();
     }
 
@@ -125,6 +131,7 @@ final class FollowerFeed extends LogAppenderBase {
     public CompletableFuture<LifeCycle.State> stopAsync() {
         stopped = true;
         link.detach(this);
+        ended.complete(null);
         return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
     }
 
@@ -458,9 +465,7 @@ final class FollowerFeed extends LogAppenderBase {
         switch (answer.result()) {
             case SUCCESS -> succeeded(answer);
             case NOT_LEADER -> {
-                if (onFollowerTerm(answer.term())) {
-                    return;
-                }
+                heardTerm(answer.term());
                 pause();
             }
             case INCONSISTENCY -> {
@@ -471,6 +476,23 @@ final class FollowerFeed extends LogAppenderBase {
             default -> throw new IllegalStateException("the follower's answer: " + answer.result());
         }
         goOn();
+    }
+
+    /** For a later term Ratis ends the leadership, and syncs that term: event loops are kept away until they can see the end. */
+    private void heardTerm(long term) {
+        aside.execute(() -> guarded(() -> {
+            boolean stepsDown = false;
+            eventLoops.shut();
+            try {
+                stepsDown = onFollowerTerm(term);
+            } finally {
+                if (stepsDown) {
+                    ended.thenRun(eventLoops::open);
+                } else {
+                    eventLoops.open();
+                }
+            }
+        }));
     }
 
     private void succeeded(FollowerAnswer answer) {
@@ -572,30 +594,40 @@ final class FollowerFeed extends LogAppenderBase {
         if (first == null) {
             return false;
         }
-        long now = System.nanoTime();
-        if (!installAsked && now - installAgainNanos >= 0) {
-            installAsked = true;
-            installAgainNanos = now + INSTALL_PAUSE_NANOS;
-            LOG.debug(
-                    "{}: the follower needs an install, next={} first={}",
-                    this,
-                    getFollower().getNextIndex(),
-                    first);
-            getFollower().updateLastRpcSendTime(false);
-            link.send(FrameKind.INSTALL, newInstallSnapshotNotificationRequest(first), new PeerLink.Answer() {
-                @Override
-                public void arrived(byte[] payload) throws IOException {
-                    InstallSnapshotReplyProto reply = Frames.parse(InstallSnapshotReplyProto.parser(), payload);
-                    inLane(() -> installAnswered(reply));
+        if (!installAsked && System.nanoTime() - installAgainNanos >= 0 && eventLoops.enter()) {
+            try {
+                if (isRunning()) {
+                    askToInstall(first);
                 }
-
-                @Override
-                public void failed(String reason) {
-                    inLane(() -> installAnswered(null));
-                }
-            });
+            } finally {
+                eventLoops.leave();
+            }
         }
         return true;
+    }
+
+    /** Ratis makes the request under the division's monitor. */
+    private void askToInstall(TermIndex first) {
+        installAsked = true;
+        installAgainNanos = System.nanoTime() + INSTALL_PAUSE_NANOS;
+        LOG.debug(
+                "{}: the follower needs an install, next={} first={}",
+                this,
+                getFollower().getNextIndex(),
+                first);
+        getFollower().updateLastRpcSendTime(false);
+        link.send(FrameKind.INSTALL, newInstallSnapshotNotificationRequest(first), new PeerLink.Answer() {
+            @Override
+            public void arrived(byte[] payload) throws IOException {
+                InstallSnapshotReplyProto reply = Frames.parse(InstallSnapshotReplyProto.parser(), payload);
+                inLane(() -> installAnswered(reply));
+            }
+
+            @Override
+            public void failed(String reason) {
+                inLane(() -> installAnswered(null));
+            }
+        });
     }
 
     private void installAnswered(@Nullable InstallSnapshotReplyProto reply) {
@@ -612,7 +644,7 @@ final class FollowerFeed extends LogAppenderBase {
                 follower.setAttemptedToInstallSnapshot();
                 installed(reply.getSnapshotIndex());
             }
-            case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+            case NOT_LEADER -> heardTerm(reply.getTerm());
             case IN_PROGRESS -> {
                 // It is asked again.
             }

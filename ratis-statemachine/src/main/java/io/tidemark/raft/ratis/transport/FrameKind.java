@@ -16,6 +16,10 @@ enum FrameKind {
     PROOF(8),
     /** {@link Entries}. */
     ENTRIES(9),
+    /** A {@link #VOTE} whose candidate needs all voters: see {@link VoteKeeper#needsAllVoters}. */
+    UNANIMOUS_VOTE(10),
+    /** {@link Introductions#progress}, answered by the other node's. */
+    PROGRESS(11),
     /** The answer to a request: a message whose type its kind tells. */
     ANSWER(16),
     /** The request wasn't handled: why, in UTF-8. */

@@ -2,6 +2,7 @@ package io.tidemark.raft.ratis.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.ratis.proto.Introduction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * Owned by the connection's event loop.
  */
 abstract class Greeting {
-    /** In front of the dialling node's nonce. Raised when frames change, or entries that older builds can't apply come. */
+    /** In front of the dialling node's nonce. Names the greeting's own form; what follows it goes by {@link FeatureLevels}. */
     static final String VERSION = "tidemark-raft 4";
 
     /** The largest size of a frame from a node that has proved nothing yet. */
@@ -32,8 +33,20 @@ abstract class Greeting {
         this.out = out;
     }
 
-    /** Takes the other node's introduction, unless it is of another cluster with the same name and secret. */
+    final byte[] introduction(long receiver) {
+        return introductions.to(receiver).toBuilder()
+                .setOldestLevel(FeatureLevels.BUILD.oldest())
+                .setNewestLevel(FeatureLevels.BUILD.newest())
+                .build()
+                .toByteArray();
+    }
+
+    /** Takes the other node's introduction, unless it shares no feature level, or is of another cluster with the same secret. */
     final void meet(Introduction theirs) throws IOException {
+        FeatureLevels levels = new FeatureLevels(theirs.getOldestLevel(), theirs.getNewestLevel());
+        if (!levels.overlaps(FeatureLevels.BUILD)) {
+            throw new IOException("the other node speaks " + levels + ", this one " + FeatureLevels.BUILD);
+        }
         String own = introductions.to(theirs.getSender()).getClusterId();
         if (!own.isEmpty() && !theirs.getClusterId().isEmpty() && !own.equals(theirs.getClusterId())) {
             throw new IOException(
@@ -88,8 +101,7 @@ abstract class Greeting {
             }
             Introduction theirs =
                     Introduction.parseFrom(Arrays.copyOfRange(payload, ClusterSecret.PROOF_BYTES, payload.length));
-            out.accept(Frames.encode(
-                    FrameKind.ANSWER, introductions.to(theirs.getSender()).toByteArray()));
+            out.accept(Frames.encode(FrameKind.ANSWER, introduction(theirs.getSender())));
             meet(theirs);
             return true;
         }
@@ -130,8 +142,7 @@ abstract class Greeting {
             byte[] proofs = Arrays.copyOfRange(payload, ClusterSecret.NONCE_BYTES, payload.length);
             byte[] proof = secret.answer(nonce, theirNonce, proofs).orElseThrow(() -> new IOException(REFUSED));
             isProved = true;
-            out.accept(Frames.encode(
-                    FrameKind.PROOF, joined(proof, introductions.to(receiver).toByteArray())));
+            out.accept(Frames.encode(FrameKind.PROOF, joined(proof, introduction(receiver))));
             return false;
         }
     }

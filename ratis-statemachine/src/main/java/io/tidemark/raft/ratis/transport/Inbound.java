@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.raft.ratis.proto.Pulse;
 import io.tidemark.raft.ratis.proto.PulseAnswer;
 import io.tidemark.raft.ratis.proto.TermAnswer;
@@ -19,21 +19,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -56,27 +53,11 @@ final class Inbound extends FrameReader {
 
     private static final int UNANSWERED_ENTRIES_MAX = 512;
 
+    /** Of a connection's appends that haven't begun: a leader sends again and again what a hanging disk doesn't take. */
+    private static final long WAITING_BYTES_MAX = 32 << 20;
+
     /** How long a connection may take to prove that it is a node's. */
     private static final int GREETING_SECONDS = 5;
-
-    private static final String NOT_OPEN = "the group isn't open here";
-
-    /**
-     * Whom a node serves.
-     *
-     * @param isOpen whether requests reach a group's member here
-     * @param aside for what may block
-     * @param votes makes a vote durable before it is given
-     * @param order of the appends to each group, over all connections
-     */
-    record Desk(
-            PeerId self,
-            ByteString selfBytes,
-            RaftServer server,
-            Predicate<GroupId> isOpen,
-            Executor aside,
-            VoteKeeper votes,
-            AppendOrder order) {}
 
     /** A group's entries that aren't in the log yet. */
     private static final class Appends {
@@ -96,7 +77,9 @@ final class Inbound extends FrameReader {
 
     private final Outlet outlet;
     private final Desk desk;
+    private final Introductions introductions;
     private final Map<UUID, Appends> appending = new HashMap<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
 
     /** The node at the other end, once it has spoken as a leader. */
     private ByteString sender = ByteString.EMPTY;
@@ -109,6 +92,7 @@ final class Inbound extends FrameReader {
         super(new Greeting.Accepting(config.secret(), config.introductions(), outlet::write));
         this.outlet = outlet;
         this.desk = desk;
+        introductions = config.introductions();
     }
 
     @Override
@@ -136,9 +120,9 @@ final class Inbound extends FrameReader {
         switch (kind) {
             case ENTRIES -> entries(number, Entries.read(payload), payload.length);
             case APPEND -> append(number, Frames.parse(AppendEntriesRequestProto.parser(), payload), payload.length);
-            case VOTE -> {
+            case VOTE, UNANIMOUS_VOTE -> {
                 RequestVoteRequestProto vote = Frames.parse(RequestVoteRequestProto.parser(), payload);
-                aside(number, vote.getServerRequest(), () -> vote(vote));
+                aside(number, vote.getServerRequest(), () -> desk.vote(kind, vote));
             }
             case INSTALL -> {
                 InstallSnapshotRequestProto install = Frames.parse(InstallSnapshotRequestProto.parser(), payload);
@@ -146,7 +130,13 @@ final class Inbound extends FrameReader {
             }
             case STAND -> {
                 StartLeaderElectionRequestProto stand = Frames.parse(StartLeaderElectionRequestProto.parser(), payload);
-                aside(number, stand.getServerRequest(), () -> stand(stand));
+                aside(number, stand.getServerRequest(), () -> desk.stand(stand));
+            }
+            case PROGRESS -> {
+                introductions.heard(Introduction.parseFrom(payload));
+                write(
+                        number,
+                        Frames.encode(FrameKind.ANSWER, introductions.progress().toByteArray()));
             }
             case TERMS -> terms(number, TermQuestion.parseFrom(payload));
             case PULSE -> pulse(number, Pulse.parseFrom(payload));
@@ -154,44 +144,33 @@ final class Inbound extends FrameReader {
         }
     }
 
-    private StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
-        if (!desk.votes().mayTakeOver()) {
-            throw new IOException("the disk of " + desk.self() + " is full, too");
+    /** The member that a request is for; null where there is none, and the request is refused. */
+    private @Nullable ShortcutDivision addressee(long number, ByteString peer, Supplier<GroupId> group) {
+        if (!peer.equals(desk.selfBytes())) {
+            refuse(number, notAddressed());
+            return null;
         }
-        desk.votes().checkMayVote(group(request.getServerRequest()));
-        return desk.server().startLeaderElection(request);
-    }
-
-    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        desk.votes().checkMayVote(group(request.getServerRequest()));
-        RequestVoteReplyProto reply = desk.server().requestVote(request);
-        if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-            desk.votes().keep(group(request.getServerRequest()));
+        ShortcutDivision division = desk.division(group.get());
+        if (division == null) {
+            refuse(number, Desk.NOT_OPEN);
         }
-        return reply;
+        return division;
     }
 
     private void entries(long number, Entries entries, int bytes) {
-        if (!entries.follower().equals(desk.selfBytes())) {
-            refuse(number, notAddressed());
-            return;
-        }
-        ShortcutDivision division = desk.isOpen().test(new GroupId(entries.group()))
-                ? (ShortcutDivision) division(RaftGroupId.valueOf(entries.group()))
-                : null;
+        ShortcutDivision division = addressee(number, entries.follower(), () -> new GroupId(entries.group()));
         if (division == null) {
-            refuse(number, NOT_OPEN);
             return;
         }
         division.heardCommit(entries.commitIndex());
         sender = entries.leader();
-        boolean isKnownLeader = isKnownLeader(entries.term(), entries.leader(), division);
         inOrder(
-                entries.group(),
+                number,
+                division,
                 entries.entries().size(),
                 bytes,
-                isKnownLeader,
-                () -> AppendOrder.begin(() -> append(entries, division))
+                () -> isKnownLeader(entries.term(), entries.leader(), division),
+                () -> Desk.serve(division, () -> append(entries, division))
                         .handle((answer, thrown) -> () -> answerEntries(number, entries, division, answer, thrown)));
     }
 
@@ -231,31 +210,23 @@ final class Inbound extends FrameReader {
     private void append(long number, AppendEntriesRequestProto request, int bytes) {
         RaftRpcRequestProto envelope = request.getServerRequest();
         sender = envelope.getRequestorId();
-        String refusal = refusal(envelope);
-        if (refusal != null) {
-            refuse(number, refusal);
-            return;
-        }
-        Division division =
-                division(RaftGroupId.valueOf(envelope.getRaftGroupId().getId()));
+        ShortcutDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
         if (division == null) {
-            refuse(number, NOT_OPEN);
             return;
         }
-        ((ShortcutDivision) division).heardCommit(request.getLeaderCommit());
-        // A vote is synced inside the monitor that a heartbeat takes; the member knows no leader by then.
+        division.heardCommit(request.getLeaderCommit());
         if (request.getEntriesCount() == 0
-                && isKnownLeader(request, division)
-                && heartbeat(number, request, division)) {
+                && division.eventLoops()
+                        .pass(() -> isKnownLeader(request, division) && heartbeat(number, request, division))) {
             return;
         }
-        UUID group = division.getMemberId().getGroupId().getUuid();
         inOrder(
-                group,
+                number,
+                division,
                 request.getEntriesCount(),
                 bytes,
-                isKnownLeader(request, division),
-                () -> AppendOrder.begin(() -> appendInOrder(request, division))
+                () -> isKnownLeader(request, division),
+                () -> Desk.serve(division, () -> appendInOrder(request, division))
                         .handle((reply, thrown) -> () -> answerAppend(number, division, reply, thrown)));
     }
 
@@ -265,35 +236,58 @@ final class Inbound extends FrameReader {
      * @param append completes with how it is answered, on the event loop
      */
     private void inOrder(
-            UUID group, int entries, int bytes, boolean isKnownLeader, Supplier<CompletableFuture<Runnable>> append) {
+            long number,
+            ShortcutDivision division,
+            int entries,
+            int bytes,
+            BooleanSupplier isKnownLeader,
+            Supplier<CompletableFuture<Runnable>> append) {
+        UUID group = division.getMemberId().getGroupId().getUuid();
         Appends appends = appending.computeIfAbsent(group, id -> new Appends(desk.aside()));
+        if (appends.requests > 0 && waitingBytes.get() > WAITING_BYTES_MAX) {
+            refuse(number, "too much waits for the disk");
+            return;
+        }
+        waitingBytes.addAndGet(bytes);
         appends.requests++;
         appends.bytes += bytes;
         appends.entries += entries;
-        appends.lane.run(
-                () -> append.get()
-                        .thenAccept(answer -> later(() -> {
-                            appends.bytes -= bytes;
-                            appends.entries -= entries;
-                            if (--appends.requests == 0) {
-                                appending.remove(group);
-                            }
-                            answer.run();
-                        })),
-                appends.mayBlock() || !isKnownLeader);
+        Runnable task = () -> {
+            waitingBytes.addAndGet(-bytes);
+            append.get()
+                    .thenAccept(answer -> later(() -> {
+                        appends.bytes -= bytes;
+                        appends.entries -= entries;
+                        if (--appends.requests == 0) {
+                            appending.remove(group);
+                        }
+                        answer.run();
+                    }));
+        };
+        boolean isBegun = division.eventLoops().pass(() -> {
+            if (!isKnownLeader.getAsBoolean()) {
+                return false;
+            }
+            appends.lane.run(task, appends.mayBlock());
+            return true;
+        });
+        if (!isBegun) {
+            appends.lane.run(
+                    isKnownLeader.getAsBoolean() ? task : () -> Desk.apartFromEventLoops(division, task), true);
+        }
     }
 
     /**
      * A heartbeat may overtake entries that wait for the disk. False where it isn't of the leader that the member follows: it
      * may have to end an election first, for which nothing waits here.
      */
-    private boolean heartbeat(long number, AppendEntriesRequestProto request, Division division) {
+    private boolean heartbeat(long number, AppendEntriesRequestProto request, ShortcutDivision division) {
         CompletableFuture<AppendEntriesReplyProto> replied;
         synchronized (division) { // Ratis' own monitor: what it is doesn't change meanwhile.
             if (!isKnownLeader(request, division)) {
                 return false;
             }
-            replied = appendNow(request);
+            replied = Desk.serve(division, () -> appendNow(request));
         }
         replied.whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
         return true;
@@ -320,20 +314,11 @@ final class Inbound extends FrameReader {
     /** Why the member can't vouch for its entries up to there; null where it can. */
     private @Nullable String unwritten(Division division, long index) {
         if (!desk.isOpen().test(new GroupId(division.getMemberId().getGroupId().getUuid()))) {
-            return NOT_OPEN;
+            return Desk.NOT_OPEN;
         }
         return index > division.getRaftLog().getFlushIndex()
                 ? "entries up to " + index + " aren't on the disk yet"
                 : null;
-    }
-
-    /** Null where the group has just been closed. */
-    private @Nullable Division division(RaftGroupId group) {
-        try {
-            return desk.server().getDivision(group);
-        } catch (IOException e) {
-            return null;
-        }
     }
 
     private CompletableFuture<AppendEntriesReplyProto> appendInOrder(
@@ -387,18 +372,9 @@ final class Inbound extends FrameReader {
         }
         TermAnswer.Builder answer = TermAnswer.newBuilder();
         for (var group : question.getGroupsList()) {
-            answer.addTerms(term(Frames.group(group)));
+            answer.addTerms(desk.term(Frames.group(group)));
         }
         write(number, Frames.encode(FrameKind.ANSWER, answer.build().toByteArray()));
-    }
-
-    private long term(GroupId group) {
-        Division division = openDivision(group);
-        return division == null ? -1 : division.getInfo().getCurrentTerm();
-    }
-
-    private @Nullable Division openDivision(GroupId group) {
-        return desk.isOpen().test(group) ? division(RaftGroupId.valueOf(group.value())) : null;
     }
 
     private void pulse(long number, Pulse pulse) throws IOException {
@@ -413,57 +389,23 @@ final class Inbound extends FrameReader {
         sender = leader.toByteString();
         PulseAnswer.Builder answer = PulseAnswer.newBuilder();
         for (int i = 0; i < pulse.getGroupsCount(); i++) {
-            answer.addFollowed(follows(Frames.group(pulse.getGroups(i)), leader, pulse.getTerms(i)));
+            answer.addFollowed(desk.follows(Frames.group(pulse.getGroups(i)), leader, pulse.getTerms(i)));
         }
         write(number, Frames.encode(FrameKind.ANSWER, answer.build().toByteArray()));
     }
 
-    /** Puts off the election of a member that follows this leader in this term; another one's leader has to say more. */
-    private boolean follows(GroupId group, RaftPeerId leader, long term) {
-        Division division = openDivision(group);
+    private void aside(long number, RaftRpcRequestProto envelope, Callable<MessageLite> service) {
+        ShortcutDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
         if (division == null) {
-            return false;
-        }
-        DivisionInfo info = division.getInfo();
-        boolean follows = (info.isFollower() || info.isListener())
-                && info.getCurrentTerm() == term
-                && leader.equals(info.getLeaderId());
-        if (follows) {
-            ((ShortcutDivision) division).heardLeader();
-        }
-        return follows;
-    }
-
-    private void aside(long number, RaftRpcRequestProto envelope, Callable<? extends MessageLite> service) {
-        String refusal = refusal(envelope);
-        if (refusal != null) {
-            refuse(number, refusal);
             return;
         }
+        Runnable task = () -> Desk.serve(division, () -> CompletableFuture.completedFuture(service.call()))
+                .whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
         try {
-            desk.aside().execute(() -> {
-                try {
-                    MessageLite reply = service.call();
-                    later(() -> answer(number, reply, null));
-                } catch (Throwable e) {
-                    later(() -> answer(number, null, e));
-                }
-            });
+            desk.aside().execute(() -> Desk.apartFromEventLoops(division, task));
         } catch (RejectedExecutionException e) {
             refuse(number, "the node is closing");
         }
-    }
-
-    private @Nullable String refusal(RaftRpcRequestProto envelope) {
-        if (!envelope.getReplyId().equals(desk.selfBytes())) {
-            return notAddressed();
-        }
-        return desk.isOpen().test(group(envelope)) ? null : NOT_OPEN;
-    }
-
-    static GroupId group(RaftRpcRequestProto envelope) {
-        return new GroupId(
-                RaftGroupId.valueOf(envelope.getRaftGroupId().getId()).getUuid());
     }
 
     private String notAddressed() {

@@ -9,6 +9,11 @@ public interface Introductions {
     /** For the node of that {@link #digest}. */
     Introduction to(long receiver);
 
+    /** What is told again and again on a connection that stays: how far this node's run has come. */
+    default Introduction progress() {
+        return to(0);
+    }
+
     /** Another node of this cluster has introduced itself. */
     default void heard(Introduction theirs) {}
 

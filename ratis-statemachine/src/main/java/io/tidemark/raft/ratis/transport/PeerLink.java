@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.raft.ratis.proto.TermAnswer;
 import io.tidemark.raft.ratis.proto.TermQuestion;
 import java.io.IOException;
@@ -143,6 +144,24 @@ final class PeerLink {
         } catch (RejectedExecutionException e) {
             term.accept(-1);
         }
+    }
+
+    /** Exchanges {@link Introductions#progress} where the connection is open; a new one's greeting does the same. Any thread. */
+    void tellProgress() {
+        if (!isOpen()) {
+            return;
+        }
+        send(Frames.encode(FrameKind.PROGRESS, config.introductions().progress().toByteArray()), new Answer() {
+            @Override
+            public void arrived(byte[] payload) throws IOException {
+                config.introductions().heard(Introduction.parseFrom(payload));
+            }
+
+            @Override
+            public void failed(String reason) {
+                LOG.debug("progress isn't told peer={} cause={}", peer, reason);
+            }
+        });
     }
 
     private void sendQuestions() {

@@ -44,6 +44,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -93,7 +94,7 @@ public final class Transport implements RaftServerRpc {
 
     @Override
     public void start() throws IOException {
-        Inbound.Desk desk = new Inbound.Desk(
+        Desk desk = new Desk(
                 config.self(),
                 ByteString.copyFromUtf8(config.self().toString()),
                 server,
@@ -156,12 +157,21 @@ public final class Transport implements RaftServerRpc {
         return link;
     }
 
-    /** The node is seen at this address, whatever its groups' configurations say. Any thread. */
+    /**
+     * The node is seen at this address, whatever its groups' configurations say. It is greeted at once: two followers ask each
+     * other nothing, and yet each has to recognise an older copy of the other. Any thread.
+     */
     public void reach(PeerId peer, String address) {
         link(RaftPeer.newBuilder()
-                .setId(RaftPeerId.valueOf(peer.toString()))
-                .setAddress(address)
-                .build());
+                        .setId(RaftPeerId.valueOf(peer.toString()))
+                        .setAddress(address)
+                        .build())
+                .connectIfDue();
+    }
+
+    /** Tells all nodes that are connected {@link Introductions#progress}. Any thread. */
+    public void tellProgress() {
+        links.values().forEach(PeerLink::tellProgress);
     }
 
     FollowerFeed appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
@@ -189,14 +199,18 @@ public final class Transport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        GroupId group = Inbound.group(request.getServerRequest());
-        config.votes().checkMayVote(group);
-        if (!request.getPreVote()) {
+        GroupId group = Desk.group(request.getServerRequest());
+        config.votes().checkMayStand(group);
+        if (request.getPreVote()) {
+            // The candidate syncs its own vote next: event loops that still took it for a follower have to be through.
+            Desk.apartFromEventLoops(
+                    (ShortcutDivision) server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
+        } else {
             config.votes().keep(group); // The candidate has voted for itself.
         }
-        RequestVoteReplyProto reply =
-                call(FrameKind.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
-        config.votes().checkMayVote(group); // The voter's greeting may have been the first news of it.
+        FrameKind kind = config.votes().needsAllVoters(group) ? FrameKind.UNANIMOUS_VOTE : FrameKind.VOTE;
+        RequestVoteReplyProto reply = call(kind, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        config.votes().checkMayStand(group); // The voter's greeting may have been the first news of it.
         return reply;
     }
 

@@ -15,6 +15,21 @@ public interface VoteKeeper {
         return true;
     }
 
-    /** Throws where the group's member may lack what it has acknowledged: it neither votes nor stands then. */
+    /** Throws where the group's member may lack what it has acknowledged. */
     default void checkMayVote(GroupId group) throws IOException {}
+
+    /**
+     * Whether the group's member knows of at most two voters. Each of them holds all that was committed, so an older copy can't
+     * elect one that lacks anything. It is the candidate that says so: a copy doesn't know how its group has changed since.
+     */
+    default boolean needsAllVoters(GroupId group) {
+        return false;
+    }
+
+    /** Throws where the group's member may not vote for itself. */
+    default void checkMayStand(GroupId group) throws IOException {
+        if (!needsAllVoters(group)) {
+            checkMayVote(group);
+        }
+    }
 }

@@ -3,10 +3,10 @@ package org.apache.ratis.server.impl;
 import java.lang.reflect.Field;
 
 /** Reads and writes what Ratis (3.3.0) keeps private. */
-final class PrivateFields {
+public final class PrivateFields {
     private PrivateFields() {}
 
-    static Field field(Class<?> owner, String name) {
+    public static Field field(Class<?> owner, String name) {
         try {
             Field field = owner.getDeclaredField(name);
             field.setAccessible(true);
@@ -16,7 +16,7 @@ final class PrivateFields {
         }
     }
 
-    static Object value(Field field, Object owner) {
+    public static Object value(Field field, Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
@@ -24,7 +24,7 @@ final class PrivateFields {
         }
     }
 
-    static void set(Field field, Object owner, Object value) {
+    public static void set(Field field, Object owner, Object value) {
         try {
             field.set(owner, value);
         } catch (IllegalAccessException e) {

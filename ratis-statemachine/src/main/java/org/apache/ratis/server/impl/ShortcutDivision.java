@@ -81,6 +81,7 @@ public final class ShortcutDivision extends RaftServerImpl {
     private static final Field DIVISIONS = field(RaftServerProxy.class, "impls");
     private static final Field DIVISION_MAP = field(RaftServerProxy.ImplMap.class, "map");
     private static final Field APPLY_SIGNAL = field(StateMachineUpdater.class, "awaitForSignal");
+    private static final Field APPLY_STATE = field(StateMachineUpdater.class, "state");
     private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
     private static final Field INSTALLATION = field(RaftServerImpl.class, "snapshotInstallationHandler");
 
@@ -90,8 +91,11 @@ public final class ShortcutDivision extends RaftServerImpl {
             () -> getInfo().getLastAppliedIndex() + 1 >= getRaftLog().getNextIndex());
     private final SnapshotInstallationHandler installation;
     private final Object installNotices = new Object();
+    private final Gate eventLoops = new Gate();
+    private final Gate requests = new Gate();
     private final AtomicLong leaderCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private volatile @Nullable Voters voters;
+    private volatile @Nullable StateMachineUpdater applier;
 
     private ShortcutDivision(RaftGroup group, Machine machine, RaftServerProxy server) throws IOException {
         super(group, machine, server, StartupOption.RECOVER);
@@ -130,6 +134,7 @@ public final class ShortcutDivision extends RaftServerImpl {
         AwaitForSignal former = (AwaitForSignal) value(APPLY_SIGNAL, updater);
         set(APPLY_SIGNAL, updater, applySignal);
         former.signal();
+        applier = updater;
     }
 
     @SuppressWarnings("unchecked") // As it is declared there.
@@ -351,6 +356,33 @@ public final class ShortcutDivision extends RaftServerImpl {
         return null;
     }
 
+    /**
+     * Ratis syncs a new term or a vote inside this division's monitor. So an event loop takes the monitor only inside this gate,
+     * having seen there that the member leads or knows its leader; who may bring a term or a vote shuts the gate first.
+     */
+    public Gate eventLoops() {
+        return eventLoops;
+    }
+
+    /** For other members' requests, and shut before the division closes: Ratis logs each late one with a stack trace. */
+    public Gate requests() {
+        return requests;
+    }
+
+    /**
+     * Also called by the thread that applies, when it has failed. Where another one closes the division already, Ratis (3.3.0)
+     * would let the first spin and the second wait for it, for ever.
+     */
+    @Override
+    public void close() {
+        requests.shut();
+        super.close();
+        StateMachineUpdater updater = applier;
+        if (updater != null && value(APPLY_STATE, updater) == StateMachineUpdater.State.EXCEPTION) {
+            set(APPLY_STATE, updater, StateMachineUpdater.State.STOP);
+        }
+    }
+
     public Machine machine() {
         return machine;
     }
@@ -394,16 +426,22 @@ public final class ShortcutDivision extends RaftServerImpl {
         if (known != null && !known.mayCommit(log)) {
             return;
         }
-        synchronized (this) { // Ratis' own monitor: neither the term nor the members change meanwhile.
-            if (known != null
-                    && known.configuration().equals(getRaftConf())
-                    && known.configuration().getLogEntryIndex() <= log.getLastCommittedIndex()
-                    && leader.isRunning()) {
-                getState().updateCommitIndex(known.majority(log.getFlushIndex()), leader.getCurrentTerm(), true);
-                return;
-            }
+        if (!eventLoops.pass(() -> leader.isRunning() && commit(leader, known))) {
+            leader.submitUpdateCommitEvent();
         }
-        leader.submitUpdateCommitEvent();
+    }
+
+    /** Under Ratis' own monitor: neither the term nor the members change meanwhile. False where they have. */
+    private synchronized boolean commit(LeaderStateImpl leader, @Nullable Voters known) {
+        RaftLog log = getRaftLog();
+        if (known != null
+                && known.configuration().equals(getRaftConf())
+                && known.configuration().getLogEntryIndex() <= log.getLastCommittedIndex()
+                && leader.isRunning()) {
+            getState().updateCommitIndex(known.majority(log.getFlushIndex()), leader.getCurrentTerm(), true);
+            return true;
+        }
+        return false;
     }
 
     /** Null while the members change. */

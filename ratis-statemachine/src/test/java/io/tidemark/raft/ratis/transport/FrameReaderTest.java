@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.ratis.proto.Introduction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -129,6 +130,20 @@ class FrameReaderTest {
         ClusterSecret other = ClusterSecret.of("c", List.of(new ClusterSecret.Credentials("route", "guessed")));
 
         assertThatThrownBy(() -> greet(other)).hasMessage(Greeting.REFUSED);
+    }
+
+    @Test
+    void anotherBuildIsMetWhereItSharesAFeatureLevel() throws IOException {
+        int own = FeatureLevels.BUILD.newest();
+        Greeting greeting = new Greeting.Accepting(secret, NAMELESS, said::add);
+        Introduction.Builder next = Introduction.newBuilder().setNewestLevel(own + 1);
+
+        greeting.meet(next.setOldestLevel(own).build());
+
+        assertThatThrownBy(() -> greeting.meet(next.setOldestLevel(own + 1).build()))
+                .hasMessageContainingAll("feature level " + (own + 1), FeatureLevels.BUILD.toString());
+        assertThatThrownBy(() -> greeting.meet(Introduction.getDefaultInstance()))
+                .isInstanceOf(IOException.class);
     }
 
     @Test

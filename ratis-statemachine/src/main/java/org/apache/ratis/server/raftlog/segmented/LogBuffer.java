@@ -1,5 +1,7 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import static org.apache.ratis.server.impl.PrivateFields.field;
+
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -54,12 +56,6 @@ public final class LogBuffer {
     /** Throws where this version of Ratis is built in another way. */
     public static LogBuffer of(RaftLog log) throws ReflectiveOperationException {
         return new LogBuffer((SegmentedRaftLog) log);
-    }
-
-    private static Field field(Class<?> owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 
     /** Makes room for an entry with this much content. For one who holds the log's write lock and appends the entry then. */

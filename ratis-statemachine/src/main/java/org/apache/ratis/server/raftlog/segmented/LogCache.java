@@ -1,6 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import java.lang.reflect.Field;
+import org.apache.ratis.server.impl.PrivateFields;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +20,8 @@ public final class LogCache {
     private LogCache(SegmentedRaftLog log) throws ReflectiveOperationException {
         this.log = log;
         segments = log.getRaftLogCache();
-        Field field = SegmentedRaftLog.class.getDeclaredField("fileLogWorker");
-        field.setAccessible(true);
-        worker = (SegmentedRaftLogWorker) field.get(log);
+        worker = (SegmentedRaftLogWorker)
+                PrivateFields.field(SegmentedRaftLog.class, "fileLogWorker").get(log);
     }
 
     /** Throws where this version of Ratis is built in another way. */

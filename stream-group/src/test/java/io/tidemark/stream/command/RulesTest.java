@@ -1,0 +1,28 @@
+package io.tidemark.stream.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.raft.FeatureLevels;
+import org.junit.jupiter.api.Test;
+
+final class RulesTest {
+    @Test
+    void anEntryNamesTheRulesOfTheClustersLevel() {
+        FeatureLevels build = new FeatureLevels(5, 6);
+
+        assertThat(rules(build.inUse(5))).isEqualTo(Rules.UP_TO_FORMAT_5);
+        assertThat(rules(build.inUse(6))).isEqualTo(Rules.FORMAT_6);
+    }
+
+    @Test
+    void repairsDoNotWaitForTheLevelOfAClusterThatWasUpgradedAtOnce() {
+        for (int stored = 0; stored <= 5; stored++) {
+            assertThat(rules(FeatureLevels.BUILD.inUse(stored))).isGreaterThanOrEqualTo(Rules.FORMAT_6);
+        }
+    }
+
+    private static Rules rules(int level) {
+        StreamEntry entry = new StreamEntry(7, new StreamCommand.Free(10));
+        return StreamCodec.decodeEntry(entry.atLevel(level).encode()).rules();
+    }
+}
