@@ -53,6 +53,9 @@ final class Database {
     private static final long MIN_BLOB_BYTES = 256;
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
+    /** Unflushed ones of a table: the first read behind each sorts them all again. */
+    private static final int RANGE_DELETIONS_MAX = 1000;
+
     /** Small: blob files die whole as retention moves on, so that almost nothing is written again. */
     static final double BLOB_COLLECTION_AGE_CUTOFF = 0.05;
 
@@ -349,7 +352,8 @@ final class Database {
                 .setTableFormatConfig(blocks)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setWriteBufferSize(options.writeBufferBytes())
-                .setMaxWriteBufferNumber(3);
+                .setMaxWriteBufferNumber(3)
+                .setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX);
         if (table.values() == Table.Values.LARGE) {
             family.setEnableBlobFiles(true)
                     .setMinBlobSize(MIN_BLOB_BYTES)

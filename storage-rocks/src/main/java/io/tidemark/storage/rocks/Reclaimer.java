@@ -59,7 +59,11 @@ final class Reclaimer implements AutoCloseable {
     }
 
     private static CompactRangeOptions options(BottommostLevelCompaction bottommost) {
-        return new CompactRangeOptions().setExclusiveManualCompaction(false).setBottommostLevelCompaction(bottommost);
+        // Set at all, or RocksDB makes a flag of its own for each compaction, which closing can't reach.
+        return new CompactRangeOptions()
+                .setCanceled(false)
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(bottommost);
     }
 
     /** What is in the range was deleted, and nobody reads it any more. */

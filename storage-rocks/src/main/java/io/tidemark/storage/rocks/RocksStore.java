@@ -166,6 +166,7 @@ public final class RocksStore implements Store {
                     interrupted.removeIf(amendment -> amendment.owner().equals(owner));
                 }
                 live.remove(owner);
+                removed.showLatest();
                 Range range = removed.range();
                 removed.switchTo(null);
                 drop(range);
