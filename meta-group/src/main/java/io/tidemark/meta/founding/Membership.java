@@ -175,7 +175,16 @@ public final class Membership {
         return 2 * present > voters.size();
     }
 
+    /** A failure doesn't end the ticks. */
     private void step() {
+        try {
+            takeStep();
+        } catch (RuntimeException failed) {
+            say("will be tried again: " + failed);
+        }
+    }
+
+    private void takeStep() {
         if (busy || closed) {
             return;
         }
