@@ -82,6 +82,7 @@ public final class ShortcutDivision extends RaftServerImpl {
     private static final Field DIVISION_MAP = field(RaftServerProxy.ImplMap.class, "map");
     private static final Field APPLY_SIGNAL = field(StateMachineUpdater.class, "awaitForSignal");
     private static final Field APPLY_STATE = field(StateMachineUpdater.class, "state");
+    private static final Field BEAN = field(RaftServerImpl.class, "jmxAdapter");
     private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
     private static final Field INSTALLATION = field(RaftServerImpl.class, "snapshotInstallationHandler");
 
@@ -101,6 +102,13 @@ public final class ShortcutDivision extends RaftServerImpl {
         super(group, machine, server, StartupOption.RECOVER);
         this.machine = machine;
         installation = (SnapshotInstallationHandler) value(INSTALLATION, this);
+        set(BEAN, this, new RaftServerJmxAdapter(this) {
+            /** Nobody reads it, and the first one would make each start wait for all of Java's. */
+            @Override
+            boolean registerMBean() {
+                return false;
+            }
+        });
     }
 
     /** Opens a division in the place of the one that the server would make by itself. */
