@@ -63,6 +63,9 @@ final class FollowerFeed extends LogAppenderBase {
         }
     }
 
+    /** The leadership's. The member's own rises a moment before its feeds are stopped, and is another leader's then. */
+    final long leaderTerm;
+
     private final PeerLink link;
     private final Lane lane;
     private final Executor aside;
@@ -105,6 +108,7 @@ final class FollowerFeed extends LogAppenderBase {
             RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerLink link, Executor aside) {
         super(division, leader, follower);
         this.link = link;
+        leaderTerm = ShortcutDivision.termOf(leader);
         lane = new Lane(aside);
         this.aside = aside;
         eventLoops = ((ShortcutDivision) division).eventLoops();
@@ -386,13 +390,17 @@ final class FollowerFeed extends LogAppenderBase {
             }
             entries.add(entry);
         }
+        long committed = log.getLastCommittedIndex();
+        if (getServer().getInfo().getCurrentTerm() != leaderTerm) {
+            return null; // Another leader may have changed the log while it was read.
+        }
         return new Entries(
                 group,
                 getServer().getId().toByteString(),
                 getFollowerId().toByteString(),
-                getServer().getInfo().getCurrentTerm(),
+                leaderTerm,
                 previous,
-                log.getLastCommittedIndex(),
+                committed,
                 entries);
     }
 

@@ -149,6 +149,7 @@ final class PeerLink {
     /** Exchanges {@link Introductions#progress} where the connection is open; a new one's greeting does the same. Any thread. */
     void tellProgress() {
         if (!isOpen()) {
+            connectIfDue();
             return;
         }
         send(Frames.encode(FrameKind.PROGRESS, config.introductions().progress().toByteArray()), new Answer() {

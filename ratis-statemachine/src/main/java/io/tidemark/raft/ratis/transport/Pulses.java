@@ -34,7 +34,7 @@ final class Pulses {
                     pulse.setLeader(member.getPeerId().toString())
                             .addGroups(
                                     Frames.bytes(new GroupId(member.getGroupId().getUuid())))
-                            .addTerms(appender.getServer().getInfo().getCurrentTerm());
+                            .addTerms(appender.leaderTerm);
                     appender.pulseSent();
                     joined.add(appender);
                 }

@@ -83,6 +83,7 @@ public final class ShortcutDivision extends RaftServerImpl {
     private static final Field APPLY_SIGNAL = field(StateMachineUpdater.class, "awaitForSignal");
     private static final Field APPLY_STATE = field(StateMachineUpdater.class, "state");
     private static final Field BEAN = field(RaftServerImpl.class, "jmxAdapter");
+    private static final Field LEADER_TERM = field(LeaderStateImpl.class, "currentTerm");
     private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
     private static final Field INSTALLATION = field(RaftServerImpl.class, "snapshotInstallationHandler");
 
@@ -389,6 +390,11 @@ public final class ShortcutDivision extends RaftServerImpl {
         if (updater != null && value(APPLY_STATE, updater) == StateMachineUpdater.State.EXCEPTION) {
             set(APPLY_STATE, updater, StateMachineUpdater.State.STOP);
         }
+    }
+
+    /** The term of a leadership, also when the member has gone on to a later one. */
+    public static long termOf(LeaderState leader) {
+        return (Long) value(LEADER_TERM, leader);
     }
 
     public Machine machine() {
