@@ -70,7 +70,7 @@ final class DiskReserve {
             full = false;
             LOG.info("there is room on the disk again: messages are taken free_mb={}", free >> 20);
         }
-        if (!full && (Files.notExists(file) || Files.size(file) < grownBytes)) {
+        if (!full && (Files.notExists(file) || free > 4 * fileBytes && Files.size(file) < grownBytes)) {
             allocate();
         }
     }

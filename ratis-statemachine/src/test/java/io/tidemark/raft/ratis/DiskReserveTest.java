@@ -26,6 +26,10 @@ class DiskReserveTest {
         Path file = directory.resolve("reserve");
         reserve.look(false);
         long first = Files.size(file);
+        free.set(3 * first);
+        reserve.look(false);
+        assertThat(Files.size(file)).as("where growing would fill the disk").isEqualTo(first);
+        free.set(Long.MAX_VALUE);
         reserve.look(false);
         free.set(first);
         reserve.look(false);

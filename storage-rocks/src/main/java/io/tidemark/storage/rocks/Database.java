@@ -92,7 +92,9 @@ final class Database {
                     .setCacheIndexAndFilterBlocks(true)
                     .setPinL0FilterAndIndexBlocksInCache(true);
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-            descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, own(new ColumnFamilyOptions())));
+            // Unused; but after a full disk RocksDB waits for as much room as the largest buffer of any family.
+            ColumnFamilyOptions unused = own(new ColumnFamilyOptions()).setWriteBufferSize(options.writeBufferBytes());
+            descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, unused));
             for (Table table : all) {
                 descriptors.add(new ColumnFamilyDescriptor(
                         Bytes.utf8(table.name()).toArray(), own(familyOptions(table, blocks, options))));
