@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtensionHandler;
@@ -79,7 +80,11 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
                 headers.get(HttpHeaderNames.ORIGIN, ""), headers.get(HttpHeaderNames.HOST, ""), encrypted)) {
             refuse(context, HttpResponseStatus.FORBIDDEN, "origin not allowed");
         } else {
-            upgrade(context, request);
+            try {
+                upgrade(context, request);
+            } catch (WebSocketServerHandshakeException incomplete) {
+                refuse(context, HttpResponseStatus.BAD_REQUEST, String.valueOf(incomplete.getMessage()));
+            }
         }
     }
 

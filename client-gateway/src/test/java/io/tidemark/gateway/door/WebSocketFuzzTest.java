@@ -61,7 +61,7 @@ class WebSocketFuzzTest {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (!(cause instanceof DecoderException)) {
-                throw new AssertionError("no session knows this", cause);
+                context.fireExceptionCaught(cause); // The channel keeps it for the test.
             }
             context.close();
         }
