@@ -29,7 +29,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -49,6 +51,10 @@ final class CommandIntake {
     private final Supplier<MetaImage> images;
     private final Gathering gathering;
     private final CopyCycles cycles;
+    private final Executor imageThread;
+
+    /** The groups of new streams that are on their way into the image. */
+    private final AtomicInteger comingGroups = new AtomicInteger();
 
     CommandIntake(
             Supplier<PeerId> self,
@@ -57,7 +63,9 @@ final class CommandIntake {
             MetaGroup.Mode mode,
             PlacementPolicy policy,
             Supplier<MetaImage> images,
+            Executor imageThread,
             Gathering gathering) {
+        this.imageThread = imageThread;
         this.self = self;
         this.link = link;
         this.random = random;
@@ -102,6 +110,12 @@ final class CommandIntake {
                 || !create.peers().isEmpty()) {
             return proposed(member, command);
         }
+        return created(member, command, create, asker);
+    }
+
+    private CompletableFuture<MetaResponse> created(
+            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.CreateStream create, String asker) {
+        int coming = comingGroups.get(); // before the image, which may show them by now
         if (!image().nodes().containsKey(self.get().node())) {
             return CompletableFuture.failedFuture(new UnavailableException(
                     UnavailableException.Reason.NOT_LEADER, "the leader hasn't entered its cluster yet"));
@@ -121,6 +135,10 @@ final class CommandIntake {
                 .orElse(null);
         boolean needsGroup = joins == null
                 && image().stream(create.account(), create.config().name()).isEmpty();
+        if (needsGroup && coming > 0 && !SharedGroups.haveSpare(image(), peers.get(), coming, policy)) {
+            return CompletableFuture.failedFuture(
+                    new UnavailableException(Reason.NOT_HOSTED, "the groups that the stream may share are being made"));
+        }
         Optional<Rejected> full = needsGroup ? refuseLoad(peers.get(), peers.get(), 1) : Optional.empty();
         if (full.isPresent()) {
             return refusal(full.get());
@@ -133,7 +151,13 @@ final class CommandIntake {
                 create.config(),
                 create.maxStreams(),
                 joins);
-        return proposed(member, command instanceof MetaCommand.Once once ? once.with(placed) : placed);
+        CompletableFuture<MetaResponse> answer =
+                proposed(member, command instanceof MetaCommand.Once once ? once.with(placed) : placed);
+        if (needsGroup) {
+            comingGroups.incrementAndGet();
+            answer.whenCompleteAsync((response, failure) -> comingGroups.decrementAndGet(), imageThread);
+        }
+        return answer;
     }
 
     private CompletableFuture<MetaResponse> updated(

@@ -80,7 +80,7 @@ public final class MetaGroup {
         this.handOvers = new HandOvers(host::transferLeadership, thread);
         this.feed = new ImageFeed(thread);
         Gathering gathering = new Gathering(thread);
-        this.intake = new CommandIntake(host::self, link, random, mode, policy, feed::image, gathering);
+        this.intake = new CommandIntake(host::self, link, random, mode, policy, feed::image, thread, gathering);
         this.arrival = new ChangeArrival(feed, link, thread, this::connectedPeers);
         watchLeadership(gathering::changed);
         feed.watch(image -> gathering.nodesAre(image.nodes().keySet()));

@@ -7,7 +7,9 @@ import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.model.StoreLimits;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,23 @@ class CapacityTest {
             assertThat(node.meta().image().streams().groups()).hasSize(1);
             assertThat(((MetaReply.Refused) create(node, "D")).reason().description())
                     .endsWith("node n1 has memory for no more than 3 streams");
+        }
+    }
+
+    @Test
+    void streamsThatAreCreatedAtOnceShareGroupsToo(@TempDir Path directory) throws Exception {
+        try (SingleNode node = new SingleNode(directory, new MemoryStore(), 1)) {
+            node.joinedCluster().get(1, TimeUnit.MINUTES);
+
+            CompletableFuture.allOf(IntStream.range(0, 60)
+                            .mapToObj(i -> node.meta()
+                                    .client()
+                                    .createStream(Samples.ACCOUNT, Samples.stream("S" + i, "s" + i), -1))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .get(1, TimeUnit.MINUTES);
+
+            assertThat(node.meta().image().streams()).hasSize(60);
+            assertThat(node.meta().image().streams().groups()).hasSize(16);
         }
     }
 

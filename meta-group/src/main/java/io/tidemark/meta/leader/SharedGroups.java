@@ -33,7 +33,7 @@ public final class SharedGroups {
             MetaImage image, Set<String> live, StreamConfig config, List<PeerId> peers, PlacementPolicy policy) {
         Collection<Collection<StreamAssignment>> groups = image.streams().groups();
         NodeLoads loads = new NodeLoads(image);
-        if (peers.stream().allMatch(peer -> loads.groups(peer) < policy.sharesFrom(loads.capacity(peer)))) {
+        if (haveSpare(loads, peers, 0, policy)) {
             return Optional.empty();
         }
         Suitability suitability = new Suitability(image, config, policy);
@@ -52,6 +52,15 @@ public final class SharedGroups {
                                 group.size() - (first(group).peers().get(0).equals(peers.get(0)) ? LEAD_MAX : 0))
                         .thenComparing(group -> first(group).number()))
                 .map(group -> first(group).group());
+    }
+
+    /** Whether these nodes are given another group, beside so many that the image doesn't show yet. */
+    public static boolean haveSpare(MetaImage image, List<PeerId> peers, int coming, PlacementPolicy policy) {
+        return haveSpare(new NodeLoads(image), peers, coming, policy);
+    }
+
+    private static boolean haveSpare(NodeLoads loads, List<PeerId> peers, int coming, PlacementPolicy policy) {
+        return peers.stream().allMatch(peer -> loads.groups(peer) + coming < policy.sharesFrom(loads.capacity(peer)));
     }
 
     private static long away(List<PeerId> peers, Set<String> live) {

@@ -51,6 +51,7 @@ public final class Reconciler {
 
     private boolean upToDate;
     private boolean closed;
+    private boolean isRunDue;
 
     public Reconciler(
             MetaGroup meta, GroupHost host, MetaLink link, StreamHosting streams, ScheduledExecutorService thread) {
@@ -63,7 +64,7 @@ public final class Reconciler {
 
     /** Any thread. */
     public void start() {
-        meta.watch(image -> run());
+        meta.watch(image -> runSoon());
         meta.watchLeadership(this::run);
         thread.execute(this::catchUp);
         thread.scheduleWithFixedDelay(this::run, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -94,6 +95,17 @@ public final class Reconciler {
         }
         upToDate = true;
         run();
+    }
+
+    /** Behind the images that wait already: one run serves them all. */
+    private void runSoon() {
+        if (!isRunDue && !closed) {
+            isRunDue = true;
+            thread.execute(() -> {
+                isRunDue = false;
+                run();
+            });
+        }
     }
 
     private void run() {

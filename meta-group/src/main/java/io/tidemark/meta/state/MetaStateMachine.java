@@ -40,6 +40,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     /** A cache of the rows. */
     private MetaImage image = MetaImage.EMPTY;
 
+    private Repeats repeats = new Repeats(0);
+
     private volatile MetaImage opened = MetaImage.EMPTY;
     private final TakenSubjects taken = new TakenSubjects();
 
@@ -52,6 +54,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     public void open(GroupStore store) {
         image = MetaTables.image(store);
         opened = image;
+        repeats = new Repeats(image.revision());
         taken.follow(image.streams());
     }
 
@@ -95,13 +98,13 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         if (!Repeats.canTell(command, image.revision())) {
             return refused(JetStreamApiError.SYSTEM_UNAVAILABLE);
         }
-        Optional<MetaReply> answered = Repeats.answer(batch, command, image.revision());
+        Optional<MetaReply> answered = repeats.find(batch, command, image.revision());
         if (answered.isPresent()) {
             return Outcome.of(answered.get());
         }
         Outcome<MetaReply, MetaEffect> outcome = apply(position, command.command(), batch);
         if (!outcome.effects().isEmpty()) {
-            Repeats.remember(batch, command, image.revision(), outcome.reply());
+            repeats.remember(batch, command, image.revision(), outcome.reply());
         }
         return outcome;
     }

@@ -8,6 +8,9 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +24,20 @@ final class Repeats {
     /** Far more than the meta group changes while a command is on its way. */
     static final int REMEMBERED_REVISIONS = 16_384;
 
-    private Repeats() {}
+    /** The revision up to which only the rows know who made it. */
+    private final long opened;
+
+    /** The later revisions by their command's id, oldest first: else each of many commands at once would read all the others' rows. */
+    private final Map<String, Long> made = new LinkedHashMap<>();
+
+    Repeats(long opened) {
+        this.opened = opened;
+    }
+
+    /** Like {@link #answer}. An entry that was applied may have been dropped, so the rows have the last word. */
+    Optional<MetaReply> find(Reads reads, Once command, long revision) {
+        return answer(reads, command, made.containsKey(command.id()) ? revision : Math.min(revision, opened));
+    }
 
     /** False where it may have been done without being remembered, or where it saw another cluster's revisions. */
     static boolean canTell(Once command, long revision) {
@@ -30,6 +46,9 @@ final class Repeats {
 
     /** What the copy was answered that changed something; empty where none did. */
     static Optional<MetaReply> answer(Reads reads, Once command, long revision) {
+        if (revision <= command.seenRevision()) {
+            return Optional.empty();
+        }
         Bytes from = MetaTables.once(command.seenRevision() + 1);
         try (Cursor rows = reads.scan(MetaTables.META, from, MetaTables.once(revision + 1))) {
             while (rows.next()) {
@@ -42,7 +61,12 @@ final class Repeats {
         return Optional.empty();
     }
 
-    static void remember(WriteBatch batch, Once command, long revision, MetaReply reply) {
+    void remember(WriteBatch batch, Once command, long revision, MetaReply reply) {
+        made.put(command.id(), revision);
+        Iterator<Long> oldest = made.values().iterator();
+        while (oldest.next() < revision - REMEMBERED_REVISIONS) {
+            oldest.remove();
+        }
         batch.put(MetaTables.META, MetaTables.once(revision), RowCodec.encode(new OnceRow(command.id(), reply)));
     }
 
