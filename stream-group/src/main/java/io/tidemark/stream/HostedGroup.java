@@ -37,6 +37,11 @@ import org.slf4j.LoggerFactory;
 final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
+    /** Of more streams, those that nobody uses begin when the other groups' elections have had the processors. */
+    private static final int STARTED_AT_ONCE = 32;
+
+    private static final long ELECTIONS_NANOS = 750_000_000L;
+
     private final String name;
     private final GroupRuntime runtime;
     private final BlockCache blocks;
@@ -178,7 +183,11 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         Group<StreamEntry, StreamReply> attached = group;
         if (isLeading && !isOver && attached != null) {
             led.forEach(stream -> stream.lead(attached));
-            startInTurn(led.iterator());
+            if (led.size() <= STARTED_AT_ONCE) {
+                startInTurn(led.iterator());
+            } else {
+                runtime.later(ELECTIONS_NANOS, () -> startInTurn(led.iterator()));
+            }
         }
     }
 
@@ -317,7 +326,9 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         if (leader != null) {
             streams.keySet().forEach(stream -> watcher.leads(stream, leader));
         }
-        end(HostedStream::follow);
+        if (isLeading) {
+            end(HostedStream::follow);
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +52,11 @@ public final class RoutedStreamClient implements StreamClient {
     private final Map<Integer, PeerId> leaders = new ConcurrentHashMap<>();
     private final TakenPulls takenPulls = new TakenPulls();
 
+    /** The leaders that waiting requests have yet to hear of. */
+    private final Map<Integer, PeerId> news = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean newsScheduled = new AtomicBoolean();
+
     /** Attempts that were sent to another node and aren't answered yet. */
     private final Set<Attempt> away = ConcurrentHashMap.newKeySet();
     /** Requests that aren't answered yet. */
@@ -73,10 +79,19 @@ public final class RoutedStreamClient implements StreamClient {
     private void leads(int stream, @Nullable PeerId leader) {
         PeerId known = leader == null ? self : leader;
         leaders.put(stream, known);
-        timer.execute(() -> {
-            away.forEach(attempt -> attempt.leaderIs(stream, known));
-            pauses.forEach(pause -> pause.leaderIs(stream));
-        });
+        news.put(stream, known);
+        if (newsScheduled.compareAndSet(false, true)) {
+            timer.execute(this::spreadNews);
+        }
+    }
+
+    /** In one look at what waits, however many streams a group's election concerns. */
+    private void spreadNews() {
+        newsScheduled.set(false);
+        Map<Integer, PeerId> told = new HashMap<>();
+        news.keySet().forEach(stream -> told.put(stream, news.remove(stream)));
+        away.forEach(attempt -> attempt.hear(told));
+        pauses.forEach(pause -> pause.hear(told));
     }
 
     /**
@@ -285,8 +300,8 @@ public final class RoutedStreamClient implements StreamClient {
             timer.schedule(this::over, nanos, TimeUnit.NANOSECONDS);
         }
 
-        void leaderIs(int stream) {
-            if (exchange.request.stream() == stream && end()) {
+        void hear(Map<Integer, PeerId> elected) {
+            if (elected.containsKey(exchange.request.stream()) && end()) {
                 // Elected just now, it may need a moment to be ready: not as long a one as the pauses had become.
                 exchange.attempts = 0;
                 exchange.attempt();
@@ -344,8 +359,10 @@ public final class RoutedStreamClient implements StreamClient {
             }
         }
 
-        void leaderIs(int stream, PeerId leader) {
-            if (exchange.request.stream() == stream && !target.equals(leader) && end()) {
+        void hear(Map<Integer, PeerId> elected) {
+            int stream = exchange.request.stream();
+            PeerId leader = elected.get(stream);
+            if (leader != null && !target.equals(leader) && end()) {
                 exchange.refused(
                         target,
                         new UnavailableException(
