@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -336,6 +338,16 @@ final class Database {
         }
     }
 
+    /**
+     * Keys that begin alike, with a range's and a stream's number, are mostly written next to the last one: the search for their
+     * place begins there. RocksDB's Java has no setter for it.
+     */
+    private static ColumnFamilyOptions withInsertHints() {
+        Properties named = new Properties();
+        named.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix.8");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named), "insert hints");
+    }
+
     private static DBOptions databaseOptions(RocksOptions options) {
         return new DBOptions()
                 .setCreateIfMissing(true)
@@ -350,7 +362,7 @@ final class Database {
     }
 
     private static ColumnFamilyOptions familyOptions(Table table, BlockBasedTableConfig blocks, RocksOptions options) {
-        ColumnFamilyOptions family = new ColumnFamilyOptions()
+        ColumnFamilyOptions family = withInsertHints()
                 .setTableFormatConfig(blocks)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setWriteBufferSize(options.writeBufferBytes())
