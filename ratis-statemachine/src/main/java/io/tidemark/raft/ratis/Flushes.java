@@ -9,6 +9,10 @@ import java.util.concurrent.TimeUnit;
 /** Makes durable what all groups have applied, and has their logs purged behind it. Any thread. */
 final class Flushes {
     private static final long FLUSH_AT_BYTES = 64 << 20;
+
+    /** A start after a crash applies them again, however small they are. */
+    private static final long FLUSH_AT_ENTRIES = 20_000;
+
     private static final long FLUSH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** Logs may go without a flush, too: once a member has caught up. */
@@ -30,12 +34,14 @@ final class Flushes {
 
     /** Flushes where much has been applied since the last time, or that was long ago. */
     synchronized void flushWhereDue() {
-        boolean behind = groups.values().stream()
-                .anyMatch(group -> group.machine().applied().index()
-                        > group.machine().durable().index());
+        long behind = groups.values().stream()
+                .map(RatisGroup::machine)
+                .mapToLong(machine -> Math.max(
+                        0, machine.applied().index() - machine.durable().index()))
+                .sum();
         boolean old = System.nanoTime() - flushedAtNanos > FLUSH_AFTER_NANOS;
         boolean much = store.unflushedBytes() > FLUSH_AT_BYTES || appliedBytes() - bytesAtFlush > FLUSH_AT_BYTES;
-        if (behind && (old || much)) {
+        if (behind > FLUSH_AT_ENTRIES || behind > 0 && (old || much)) {
             flush();
         } else if (System.nanoTime() - purgedAtNanos > PURGE_AFTER_NANOS) {
             purge();
