@@ -257,13 +257,19 @@ public final class StreamLeader {
     }
 
     private void arrived(MessagesArrived arrived, long nowNanos) {
-        if (!arrived.previous().isEmpty() && republisher != null) {
-            republisher.republish(arrived);
+        if (!arrived.previous().isEmpty()) {
+            whenReady(() -> republish(arrived));
         }
         if (blocks.arrived(arrived, !consumers.isEmpty())) {
             awaited.arrived(arrived);
             retention.arrived(nowNanos);
             consumers.arrived(arrived, blocks.last());
+        }
+    }
+
+    private void republish(MessagesArrived arrived) {
+        if (republisher != null) {
+            republisher.republish(arrived);
         }
     }
 

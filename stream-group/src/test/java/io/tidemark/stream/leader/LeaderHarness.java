@@ -302,9 +302,15 @@ final class LeaderHarness {
 
     /** Another term begins; the new leader knows only what is replicated. */
     void changeLeader() {
+        changeLeader(() -> {});
+    }
+
+    /** Another term begins, whose leader hears what is wanted only after this. */
+    void changeLeader(Runnable meanwhile) {
         group.stepDown();
         run();
         group.lead();
+        meanwhile.run();
         want();
     }
 
