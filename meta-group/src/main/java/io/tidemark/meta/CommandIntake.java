@@ -136,8 +136,8 @@ final class CommandIntake {
         boolean needsGroup = joins == null
                 && image().stream(create.account(), create.config().name()).isEmpty();
         if (needsGroup && coming > 0 && !SharedGroups.haveSpare(image(), peers.get(), coming, policy)) {
-            return CompletableFuture.failedFuture(
-                    new UnavailableException(Reason.NOT_HOSTED, "the groups that the stream may share are being made"));
+            return CompletableFuture.failedFuture(new UnavailableException(
+                    Reason.NOT_HOSTED, "the groups that the stream may share are being made", self.get()));
         }
         Optional<Rejected> full = needsGroup ? refuseLoad(peers.get(), peers.get(), 1) : Optional.empty();
         if (full.isPresent()) {
