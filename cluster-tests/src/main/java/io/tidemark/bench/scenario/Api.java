@@ -1,5 +1,6 @@
 package io.tidemark.bench.scenario;
 
+import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.EventLoop;
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to JetStream's API, one at a time. */
 public final class Api {
+    static final String NO_RESPONDERS = "NATS/1.0 503";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int MAX_PROBES = 2000;
     private static final String API = "$JS.API.";
     private static final String INBOX = "_INBOX.api.";
 
@@ -46,13 +51,17 @@ public final class Api {
         requests++;
         byte[] payload = body.getBytes(StandardCharsets.UTF_8);
         connection.publish(Connection.ascii(subject), Connection.ascii(INBOX), requests, payload, payload.length);
+        return awaitAnswer(subject, limit);
+    }
+
+    private Reply awaitAnswer(String subject, Duration limit) throws IOException {
         loop.run(Activity.until(() -> answer != null, "no answer to " + subject), limit);
         return new Reply(Objects.requireNonNull(answer));
     }
 
     /** Asks, and fails if the answer is an error. */
     public Reply request(String subject, String json) throws IOException {
-        return ask(subject, json, Duration.ofSeconds(30)).orFail(subject);
+        return ask(subject, json, PATIENCE).orFail(subject);
     }
 
     /**
@@ -62,6 +71,25 @@ public final class Api {
      */
     public void createStream(String name, int replicas, String more) throws IOException {
         request("STREAM.CREATE." + name, streamJson(name, replicas, more));
+        if (replicas > 1) {
+            awaitTaken(name + ".x");
+        }
+    }
+
+    /** Waits until a new stream takes the subject: nats-server may answer a create before this node knows. Nothing is stored. */
+    void awaitTaken(String subject) throws IOException {
+        byte[] refused = Connection.ascii("NATS/1.0\r\nNats-Expected-Stream: another\r\n\r\n");
+        for (int tries = 0; tries < MAX_PROBES; tries++) {
+            answer = null;
+            requests++;
+            connection.publishWithHeaders(
+                    Connection.ascii(subject), Connection.ascii(INBOX), requests, refused, new byte[0], 0);
+            if (!awaitAnswer(subject, PATIENCE).text().contains(NO_RESPONDERS)) {
+                return;
+            }
+            Readiness.pause();
+        }
+        throw new CheckFailed("no stream takes " + subject);
     }
 
     static String streamJson(String name, int replicas, String more) {

@@ -59,6 +59,7 @@ final class Bucket {
 
     void create(Run run) throws IOException {
         run.api().request("STREAM.CREATE." + stream(), CONFIG.formatted(stream(), name));
+        run.api().awaitTaken(subject(0));
     }
 
     /** Puts all values, key after key. */

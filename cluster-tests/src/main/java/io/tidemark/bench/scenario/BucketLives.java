@@ -43,6 +43,12 @@ record BucketLives(String prefix) implements Requester.Requests {
         }
     }
 
+    /** See {@link Api#awaitTaken}. */
+    @Override
+    public boolean isTooEarly(int number, Message answer) {
+        return number % STEPS == 1 && answer.hasHeaders() && answer.headers().startsWith(Api.NO_RESPONDERS);
+    }
+
     private String name(int number) {
         return prefix + "-" + number / STEPS;
     }

@@ -17,6 +17,11 @@ final class Requester implements Activity {
 
         /** Fails if this isn't the right answer. */
         void check(int number, Message answer);
+
+        /** Whether the request is sent again after this answer. */
+        default boolean isTooEarly(int number, Message answer) {
+            return false;
+        }
     }
 
     private static final String INBOX = "_INBOX.request.";
@@ -50,6 +55,10 @@ final class Requester implements Activity {
     private void take(Message answer) {
         if (answer.numberAtSubjectEnd() != answered || sent == answered) {
             throw new CheckFailed("an answer to request " + answer.subject() + " instead of " + answered);
+        }
+        if (requests.isTooEarly(answered, answer)) {
+            sent--;
+            return;
         }
         latencies.record(System.nanoTime() - sentAtNanos);
         requests.check(answered, answer);
