@@ -81,7 +81,7 @@
 
 (defn- with-cluster
   "Calls (f context) with a running cluster and takes that down afterwards, whatever happens."
-  [{:keys [directory server from nodes patience unsynced?] :as options} f]
+  [{:keys [directory server from nodes neighbours patience unsynced?] :as options} f]
   (reset! await/patience (parse-long (or patience "1")))
   (let [directory (io/file directory)
         cluster (-> (cluster/make (assoc options
@@ -97,6 +97,7 @@
     (.addShutdownHook (Runtime/getRuntime) hook)
     (try
       (cluster/start-all! cluster)
+      (some->> neighbours parse-long (runner/create-neighbours! cluster))
       (f {:directory directory :cluster cluster})
       (finally
         @closing

@@ -83,6 +83,16 @@
   (or (first (filter nats/connected? (vals connections)))
       (throw (ex-info "no node can be reached" {}))))
 
+(defn create-neighbours!
+  "Makes so many quiet streams. From sixteen on, a test's stream shares the group of one of them."
+  [cluster amount]
+  (let [connections (client/connect (cluster/nodes cluster))]
+    (try
+      (dotimes [i amount]
+        (create-stream! (any-connection connections) (str "NEIGHBOUR_" i) (count (:nodes cluster))))
+      (finally
+        (client/disconnect! connections)))))
+
 (defn run-test!
   "Runs a test on a cluster. Returns its history."
   [cluster {:keys [seed stream generator nemesis settled? set-up final] :as test}]
