@@ -457,6 +457,7 @@ final class ReplicatedStream {
     private StreamReply free(Position position, Free command, WriteBatch batch, List<StreamEffect> effects) {
         int limit = Math.min(command.limit(), content.maxRemoved);
         if (content.totals.mayOverlap() && content.follows(Rules.FORMAT_6)) {
+            content.totals.alignUpgrade();
             new Overlaps(content, position, batch).proceed(limit);
             new IndexSweep(content, batch, effects).beginRepair();
             return new StreamReply.Done();

@@ -101,10 +101,7 @@ final class Totals {
         totals.knowsDoomed = (flags & KNOWS_DOOMED) != 0;
         totals.hasWrongBounds = (flags & WRONG_BOUNDS) != 0;
         if (version == 1) {
-            totals.measuredFrom = totals.lastSequence + 1;
-            totals.holdsOthers = totals.messages > 0;
-            totals.tidyFrom = totals.messages > 0 ? totals.firstSequence : 0;
-            totals.tidyTo = totals.lastSequence;
+            totals.beginMeasuring();
         } else {
             totals.longestBlock = reader.varint();
             totals.measuredFrom = reader.varint();
@@ -122,6 +119,27 @@ final class Totals {
         }
         totals.lastMessageId = reader.rest();
         return totals;
+    }
+
+    /**
+     * Takes over a stream of format 1 once more, before its blocks are first merged. Each replica has done so where it stood at the
+     * upgrade; from one entry on, all merge the same blocks.
+     */
+    void alignUpgrade() {
+        if (measuredFrom > 1 && mergedTo == 0 && checkedTo == 0 && tidyFrom > 0 && messages > 0) {
+            beginMeasuring();
+        }
+    }
+
+    /** Nothing is known of the blocks that are there: all are to be walked through. */
+    private void beginMeasuring() {
+        measuredFrom = lastSequence + 1;
+        longestBlock = 1;
+        holdsOthers = messages > 0;
+        deadBytes = 0;
+        smallBlocks = 0;
+        tidyFrom = messages > 0 ? firstSequence : 0;
+        tidyTo = lastSequence;
     }
 
     void write(WriteBatch batch, int stream) {
