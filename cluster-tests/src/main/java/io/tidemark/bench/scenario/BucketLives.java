@@ -7,12 +7,21 @@ import java.io.IOException;
 
 /** Buckets of three replicas that are created, given their keys one by one, and removed. */
 record BucketLives(String prefix) implements Requester.Requests {
+    private static final int NEIGHBOURS = 16;
     private static final int KEYS = 20;
     private static final int STEPS = KEYS + 2;
 
     static Figures run(Run run) throws IOException {
         int lives = run.load().operations();
         return run.measure("op", lives, new Requester(run.connect(), lives * STEPS, new BucketLives(run.stream())));
+    }
+
+    /** Beside so many other streams that Tidemark's buckets join groups that run already. */
+    static Figures amongOthers(Run run) throws IOException {
+        for (int i = 0; i < NEIGHBOURS; i++) {
+            run.api().createStream("NEIGHBOUR" + i, 3, "");
+        }
+        return run(run);
     }
 
     @Override

@@ -97,6 +97,7 @@ public final class Scenarios {
         all.add(warm("core-two-nodes", "core publish to a subscriber on another node", 2, 1, CorePublish::across));
         all.add(warm("ordered-near", "R3: read all in order, on the leader's node", 3, 1, Pull.orderedAt(true)));
         all.add(warm("ordered-away", "R3: read all in order, on another node", 3, 1, Pull.orderedAt(false)));
+        all.add(warm("bucket-life-among", "bucket-life, among 16 other streams", 3, 8000, BucketLives::amongOthers));
         all.add(cold("idle-1", "an empty R3 stream that nobody uses", 3, 2000, new Idle(1)));
         all.add(cold("idle-10", "10 empty R3 streams that nobody uses", 3, 2000, new Idle(10)));
         return List.copyOf(all);
