@@ -147,10 +147,18 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         events.reloaded();
     }
 
-    /** Called by the thread that writes the log, before each flush of it. */
+    /** Called by the thread that writes the log, before each flush of it; a failure is one of that flush. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         logThread = Thread.currentThread();
+        LogBuffer known = buffer;
+        try {
+            if (known != null) {
+                known.flushing();
+            }
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         return super.flush(index);
     }
 

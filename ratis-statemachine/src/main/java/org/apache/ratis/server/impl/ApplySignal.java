@@ -2,6 +2,7 @@ package org.apache.ratis.server.impl;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.util.AwaitForSignal;
@@ -16,6 +17,7 @@ final class ApplySignal extends AwaitForSignal {
 
     private final BooleanSupplier isAllApplied;
     private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private final AtomicReference<@Nullable Runnable> errand = new AtomicReference<>();
     private volatile @Nullable Thread waiter;
     private volatile boolean isResting;
 
@@ -37,7 +39,18 @@ final class ApplySignal extends AwaitForSignal {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return isSignalled.getAndSet(false);
+        boolean wasSignalled = isSignalled.getAndSet(false);
+        Runnable next = errand.getAndSet(null);
+        if (next != null) {
+            next.run();
+        }
+        return wasSignalled;
+    }
+
+    /** Wakes the thread, which runs the errand once it has applied all that is committed. Replaces one that hasn't run yet. */
+    void signal(Runnable next) {
+        errand.set(next);
+        signal();
     }
 
     @Override

@@ -403,15 +403,17 @@ public final class ShortcutDivision extends RaftServerImpl {
 
     /**
      * The leader's own log has been written up to another entry. On the log's thread, which must not wait for Ratis' monitor:
-     * who holds it may wait for the log. So where a majority waits for this member, Ratis' own thread commits.
+     * who holds it may wait for the log. So where a majority waits for this member, the thread that applies commits.
      */
     @Override
     void submitUpdateCommitEvent() {
         LeaderStateImpl leader = getRole().getLeaderState().orElse(null);
         if (leader != null) {
             Voters known = voters(leader);
-            if (known == null || known.mayCommit(getRaftLog())) {
+            if (known == null || applier == null) {
                 leader.submitUpdateCommitEvent();
+            } else if (known.mayCommit(getRaftLog())) {
+                applySignal.signal(() -> commit(leader));
             }
         }
     }

@@ -3,6 +3,8 @@ package org.apache.ratis.server.impl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,20 @@ class ApplySignalTest {
 
         assertThat(signal.await(1, TimeUnit.MINUTES)).isTrue();
         assertThat(signal.await(1, TimeUnit.MILLISECONDS)).isFalse();
+    }
+
+    @Test
+    void theWaitingThreadRunsTheNewestErrandOnce() throws InterruptedException {
+        ApplySignal signal = new ApplySignal("s", () -> false);
+        List<String> run = new ArrayList<>();
+
+        signal.signal(() -> run.add("older"));
+        signal.signal(() -> run.add("newer"));
+
+        assertThat(run).isEmpty();
+        assertThat(signal.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(signal.await(1, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(run).containsExactly("newer");
     }
 
     @Test

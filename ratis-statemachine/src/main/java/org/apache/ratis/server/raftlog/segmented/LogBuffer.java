@@ -1,6 +1,8 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import static org.apache.ratis.server.impl.PrivateFields.field;
+import static org.apache.ratis.server.impl.PrivateFields.set;
+import static org.apache.ratis.server.impl.PrivateFields.value;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -31,8 +33,6 @@ public final class LogBuffer {
     private final DataBlockingQueue<SegmentedRaftLog.Task> tasks;
     private final Field buffer = field(SegmentedRaftLogWorker.class, "writeBuffer");
     private final Field file = field(SegmentedRaftLogWorker.class, "out");
-    private final Field channel = field(SegmentedRaftLogOutputStream.class, "out");
-    private final Field channelBuffer = field(BufferedWriteChannel.class, "writeBuffer");
 
     // Guarded by the log's write lock.
     private int bytes;
@@ -67,6 +67,13 @@ public final class LogBuffer {
         neededAtNanos = System.nanoTime();
         if (needed > bytes) {
             exchange(Integer.highestOneBit(needed - 1) << 1);
+        }
+    }
+
+    /** On the log's thread, before it writes the buffer out: a new segment gets its {@link SegmentWriting}. */
+    public void flushing() throws IOException {
+        if (value(file, worker) instanceof SegmentedRaftLogOutputStream open) {
+            SegmentWriting.takeOver(open);
         }
     }
 
@@ -111,20 +118,15 @@ public final class LogBuffer {
 
         @Override
         void execute() throws IOException {
-            try {
-                ByteBuffer before = (ByteBuffer) buffer.get(worker);
-                if (before.position() != 0) {
-                    throw new IOException("the log's buffer isn't empty between two tasks");
-                }
-                Object open = file.get(worker);
-                if (open != null) {
-                    channelBuffer.set(channel.get(open), next);
-                }
-                buffer.set(worker, next);
-                PlatformDependent.freeDirectBuffer(before);
-            } catch (ReflectiveOperationException e) {
-                throw new IOException("the log's buffer can't be exchanged", e);
+            ByteBuffer before = (ByteBuffer) value(buffer, worker);
+            if (before.position() != 0) {
+                throw new IOException("the log's buffer isn't empty between two tasks");
             }
+            if (value(file, worker) instanceof SegmentedRaftLogOutputStream open) {
+                SegmentWriting.useBuffer(open, next);
+            }
+            set(buffer, worker, next);
+            PlatformDependent.freeDirectBuffer(before);
         }
 
         @Override
