@@ -10,7 +10,7 @@ import java.io.IOException;
  * made costs the measured run nothing.
  */
 enum Creation implements Scenario.Work {
-    /** Streams of three replicas. */
+    /** Streams with a replica on each node. */
     STREAMS {
         @Override
         String subject(String stream, String name) {
@@ -23,12 +23,12 @@ enum Creation implements Scenario.Work {
         }
 
         @Override
-        String json(String stream, String name) {
-            return Api.streamJson(name, 3, "");
+        String json(String stream, String name, int replicas) {
+            return Api.streamJson(name, replicas, "");
         }
     },
 
-    /** Durable, of one stream of three replicas. */
+    /** Durable, of one stream with a replica on each node. */
     CONSUMERS {
         @Override
         String subject(String stream, String name) {
@@ -41,7 +41,7 @@ enum Creation implements Scenario.Work {
         }
 
         @Override
-        String json(String stream, String name) {
+        String json(String stream, String name, int replicas) {
             return Api.consumerJson(stream, name, "\"durable_name\":\"" + name + "\",\"ack_policy\":\"explicit\"");
         }
     };
@@ -50,12 +50,13 @@ enum Creation implements Scenario.Work {
 
     abstract String deletion(String stream, String name);
 
-    abstract String json(String stream, String name);
+    abstract String json(String stream, String name, int replicas);
 
     @Override
     public Figures run(Run run) throws IOException {
         String stream = run.stream();
-        run.api().createStream(stream, 3, "");
+        int replicas = run.cluster().nodes().size();
+        run.api().createStream(stream, replicas, "");
         int count = run.load().operations();
         Requester requester = new Requester(run.connect(), count, new Requester.Requests() {
             @Override
@@ -65,7 +66,7 @@ enum Creation implements Scenario.Work {
 
             @Override
             public byte[] payload(int number) {
-                return Connection.ascii(json(stream, name(stream, number)));
+                return Connection.ascii(json(stream, name(stream, number), replicas));
             }
 
             @Override

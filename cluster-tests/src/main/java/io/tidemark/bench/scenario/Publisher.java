@@ -90,6 +90,10 @@ final class Publisher implements Activity {
         acked++;
     }
 
+    int sent() {
+        return sent;
+    }
+
     /** From a publish to its ack. */
     Latencies latencies() {
         return latencies;

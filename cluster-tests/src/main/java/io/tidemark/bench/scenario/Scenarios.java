@@ -23,6 +23,12 @@ public final class Scenarios {
                 warm("r3-sync", "R3: publish, each after the ack of the one before", 3, 50, new Publish(3, 1, sync)),
                 warm("r1-async", "R1: publish", 1, 1, new Publish(1, 1, asked)),
                 warm("r1-sync", "R1: publish, each after the ack of the one before", 1, 50, new Publish(1, 1, sync)),
+                warm(
+                        "r1-delivery",
+                        "R1: publish to a pull that waits, each after the one before",
+                        1,
+                        100,
+                        LoneDeliveries::run),
                 warm("pull-100", "R3: pull 100 messages at a time, ack each", 3, 4, Pull.ACKED),
                 warm(
                         "work-queue",
@@ -53,6 +59,12 @@ public final class Scenarios {
                         Creation.CONSUMERS),
                 warm("bucket-life", "create an R3 bucket, put 20 keys, remove it", 3, 8000, BucketLives::run),
                 warm("r3-streams-100", "R3: publish to 100 streams in turn", 3, 4, new Publish(3, 100, asked)),
+                cold(
+                        "first-requests",
+                        "start a node without data; two streams and a consumer",
+                        1,
+                        1,
+                        FirstRequests::run),
                 cold("idle-100", "100 empty R3 streams that nobody uses", 3, 2000, new Idle(100)),
                 cold("leader-loss", "R3: publish 2000 a second while the leader is killed", 3, 10, LeaderLoss::run),
                 cold("restart-r3", "R3: restart with a million messages", 3, 1, new Restart(3)),
@@ -97,6 +109,8 @@ public final class Scenarios {
         all.add(warm("core-two-nodes", "core publish to a subscriber on another node", 2, 1, CorePublish::across));
         all.add(warm("ordered-near", "R3: read all in order, on the leader's node", 3, 1, Pull.orderedAt(true)));
         all.add(warm("ordered-away", "R3: read all in order, on another node", 3, 1, Pull.orderedAt(false)));
+        all.add(warm("create-streams-r1", "create-streams on one node", 1, 4000, Creation.STREAMS));
+        all.add(warm("create-consumers-r1", "create-consumers on one node", 1, 1000, Creation.CONSUMERS));
         all.add(warm("bucket-life-among", "bucket-life, among 16 other streams", 3, 8000, BucketLives::amongOthers));
         all.add(cold("idle-1", "an empty R3 stream that nobody uses", 3, 2000, new Idle(1)));
         all.add(cold("idle-10", "10 empty R3 streams that nobody uses", 3, 2000, new Idle(10)));

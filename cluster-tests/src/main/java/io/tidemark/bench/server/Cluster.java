@@ -25,6 +25,9 @@ public final class Cluster implements Closeable {
     private static final int MONITOR = 1;
     private static final int ROUTE = 2;
 
+    /** In a node's directory. */
+    private static final String DATA = "data";
+
     private final Path directory;
     private final List<Node> nodes;
     private final Thread ender = new Thread(this::end);
@@ -54,7 +57,7 @@ public final class Cluster implements Closeable {
                     http: 127.0.0.1:%d
                     jetstream { store_dir: "%s"%s }
                     """.formatted(
-                    name, client, monitor, home.resolve("data"), choice.syncAlways() ? ", sync_interval: always" : "");
+                    name, client, monitor, home.resolve(DATA), choice.syncAlways() ? ", sync_interval: always" : "");
             if (nodeCount > 1) {
                 config += "cluster { name: bench, listen: 127.0.0.1:%d, routes: [%s] }%n"
                         .formatted(ports[3 * i + ROUTE], routes);
@@ -110,6 +113,11 @@ public final class Cluster implements Closeable {
         nodes.forEach(Node::awaitEnd);
     }
 
+    /** Deletes what the processes have stored; they have ended. */
+    public void wipe() {
+        nodes.forEach(node -> deleteAll(node.directory().resolve(DATA)));
+    }
+
     /** Starts all processes again, on their data. */
     public void startAgain() throws IOException {
         for (Node node : nodes) {
@@ -146,10 +154,14 @@ public final class Cluster implements Closeable {
     /** Kills the nodes and deletes their data; once, also where the program is told to end meanwhile. */
     private synchronized void end() {
         nodes.stream().filter(Node::alive).forEach(Node::kill);
-        if (!Files.exists(directory)) {
+        deleteAll(directory);
+    }
+
+    private static void deleteAll(Path tree) {
+        if (!Files.exists(tree)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(directory)) {
+        try (Stream<Path> files = Files.walk(tree)) {
             files.sorted(Comparator.reverseOrder()).forEach(Cluster::delete);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

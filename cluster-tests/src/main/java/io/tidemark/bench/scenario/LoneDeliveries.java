@@ -1,0 +1,60 @@
+package io.tidemark.bench.scenario;
+
+import io.tidemark.bench.check.DeliveryLedger;
+import io.tidemark.bench.check.Latencies;
+import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.wire.Activity;
+import java.io.IOException;
+
+/** The time from a publish until a pull that waits has the message. Each is published once the one before has arrived. */
+final class LoneDeliveries implements Activity {
+    private final Publisher publisher;
+    private final Puller puller;
+    private final DeliveryLedger deliveries;
+    private final Latencies latencies = new Latencies();
+    private long sentAtNanos;
+
+    private LoneDeliveries(Publisher publisher, Puller puller, DeliveryLedger deliveries) {
+        this.publisher = publisher;
+        this.puller = puller;
+        this.deliveries = deliveries;
+    }
+
+    static Figures run(Run run) throws IOException {
+        int messages = run.load().operations();
+        int bytes = run.load().payloadBytes();
+        run.api().createStream(run.stream(), run.cluster().nodes().size(), "");
+        Target target = new Target(run.stream(), messages);
+        DeliveryLedger deliveries = new DeliveryLedger(messages, new Payload(bytes));
+        LoneDeliveries work = new LoneDeliveries(
+                Publisher.toOne(run.connect(), target, new Payload(bytes), 1, messages),
+                Pull.ACKED.puller(run, deliveries, messages),
+                deliveries);
+        Figures figures = run.measure("msg", messages, work);
+        target.ledger().checkComplete();
+        deliveries.checkAgainst(target.ledger(), 0);
+        return figures.put(work.latencies);
+    }
+
+    @Override
+    public void turn() {
+        puller.turn();
+        if (deliveries.delivered() > latencies.count()) {
+            latencies.record(System.nanoTime() - sentAtNanos);
+        }
+        if (publisher.sent() == deliveries.delivered()) {
+            sentAtNanos = System.nanoTime();
+            publisher.turn();
+        }
+    }
+
+    @Override
+    public boolean done() {
+        return publisher.done() && puller.done();
+    }
+
+    @Override
+    public String progress() {
+        return publisher.progress() + "; " + puller.progress();
+    }
+}
