@@ -56,7 +56,11 @@ final class RatisSettings {
     }
 
     private static void log(RaftProperties properties) {
-        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
+        // Entries stay in memory until their segment is finished and nobody needs it. Kept for longer, they would
+        // outlive the
+        // young generation: the collector would copy all that is published, and the heap grow with the rate.
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
+        Log.setSegmentCacheNumMax(properties, 0);
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
         // A hand-over between threads for each append: it pays for many small ones in flight, not for few large ones.
@@ -69,8 +73,6 @@ final class RatisSettings {
         Log.setLogMetadataEnabled(properties, false);
         // Behind the log doctor, which knows what may be cut.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
-        Log.setSegmentCacheNumMax(properties, 2);
-        Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgePreservationLogNum(properties, 16);
         Log.setPurgeGap(properties, 1);

@@ -47,7 +47,8 @@ class LogMemoryTest {
             for (TestNode node : members) {
                 if (node.isOpen()) {
                     LogCache cache = cache(node);
-                    assertThat(cache.bytes()).isGreaterThan(10 << 20);
+                    Await.until(() -> cache.bytes() < 13 << 20, cache::bytes); // Most of it goes unasked.
+                    assertThat(cache.bytes()).isGreaterThan(1 << 20);
                     Await.until(
                             () -> {
                                 cache.release();
