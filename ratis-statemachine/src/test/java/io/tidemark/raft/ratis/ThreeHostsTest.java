@@ -255,6 +255,19 @@ class ThreeHostsTest {
     }
 
     @Test
+    void aFounderThatComesAfterTheLeaderIsLostMakesAMajorityWithTheOtherOne() {
+        members.subList(0, 2).forEach(node -> node.start(GROUP, founders));
+        long last = put("a");
+        members.subList(0, 2).forEach(node -> awaitCount(node, last));
+
+        leader().close();
+        members.get(2).start(GROUP, founders);
+
+        assertThat(put("b")).isGreaterThan(last);
+        awaitCount(members.get(2), last + 1);
+    }
+
+    @Test
     void proposalsInFlightWhenTheLeaderGoesHaveAnAnswer() {
         TestNode first = form();
         Group<Register.Put, Long> group = first.group(GROUP);
@@ -395,7 +408,7 @@ class ThreeHostsTest {
         List<TestNode> others = members.stream().filter(node -> node != leader).toList();
         TestNode lost = others.get(0);
         TestNode behind = others.get(1);
-        awaitCount(behind, put("a")); // Ratis counts no vote of an empty log.
+        awaitCount(behind, put("a"));
         behind.close();
         long acknowledged = put("only on the leader and the disk that is lost");
         int port = Integer.parseInt(lost.peer().address().replaceFirst(".*:", ""));

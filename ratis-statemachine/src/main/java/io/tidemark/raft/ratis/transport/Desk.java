@@ -98,7 +98,15 @@ record Desk(
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             votes.keep(group);
         }
-        return reply;
+        return counted(reply);
+    }
+
+    /**
+     * A candidate of Ratis (3.3.0) ignores a vote that names an empty log, for fear of a wiped disk. Here such a disk makes
+     * another peer, and a member that has lost its log doesn't start: this one is a founder that no leader has reached yet.
+     */
+    private static RequestVoteReplyProto counted(RequestVoteReplyProto vote) {
+        return vote.toBuilder().clearLastEntry().build();
     }
 
     /** The member's term; -1 where the group isn't open. */
