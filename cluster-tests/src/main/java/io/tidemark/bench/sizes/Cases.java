@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 final class Cases {
 
     // Fields of streams' configurations.
-    private static final String LAST_VALUE = ",\"max_msgs_per_subject\":1";
+    static final String LAST_VALUE = ",\"max_msgs_per_subject\":1";
     private static final String MANY_CONSUMERS = ",\"max_consumers\":100000";
     private static final String SHORT_WINDOW = ",\"duplicate_window\":1000000000";
 
@@ -106,7 +106,7 @@ final class Cases {
         session.timed(() -> session.publish(SAMPLE, 4, true, i -> "s"));
     }
 
-    private static void deadMessages(Session session, int size) throws IOException {
+    static void deadMessages(Session session, int size) throws IOException {
         session.timed(
                 () -> session.publish(size, WINDOW, false, i -> i % 1000 == 500 ? "stays" + i / 1000 : "hot" + i % 10));
         session.expectMessages(size / 1000 + 10);

@@ -22,6 +22,11 @@ final class NodeCases {
                     "",
                     NodeCases::deleted),
             new Case(
+                    "given-back",
+                    "dead-messages, until the disk holds less than three times what lives and 64 MB",
+                    Cases.LAST_VALUE,
+                    NodeCases::givenBack),
+            new Case(
                     "streams",
                     "a stream with a consumer for each thousand messages of 10 KB: look at the memory",
                     "",
@@ -52,6 +57,12 @@ final class NodeCases {
             session.request("STREAM.DELETE.SIZES", "");
             session.awaitDiskBelow(64 << 20);
         });
+    }
+
+    private static void givenBack(Session session, int size) throws IOException {
+        Cases.deadMessages(session, size);
+        long live = session.request("STREAM.INFO.SIZES", "").numberOf("bytes");
+        session.timed(() -> session.awaitDiskBelow(3 * live + (64 << 20)));
     }
 
     private static void streams(Session session, int size) throws IOException {

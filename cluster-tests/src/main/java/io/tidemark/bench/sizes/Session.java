@@ -84,8 +84,11 @@ final class Session {
                         Optional.of(diskBytes(server.get().nodes().get(0).directory()) / size));
     }
 
-    /** What goes during the walk counts as nothing. */
+    /** What goes during the walk counts as nothing, and so does the room that a node sets aside for a full disk. */
     private static long diskBytes(Path path) {
+        if (path.endsWith(Path.of("raft", "reserve"))) {
+            return 0;
+        }
         String[] names = path.toFile().list();
         return names == null
                 ? path.toFile().length()
