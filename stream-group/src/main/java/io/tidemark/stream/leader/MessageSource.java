@@ -31,6 +31,10 @@ final class MessageSource {
 
     private SubjectFilter filter;
     private long cursor;
+
+    /** Where {@link #seek} has last put the cursor. */
+    private long sought;
+
     /** All that pass up to here are in {@code ahead}, or were before. */
     private long readTo;
     /** {@code ahead} has all that there is, and gets what arrives. */
@@ -55,6 +59,7 @@ final class MessageSource {
     void seek(SubjectFilter newFilter, long sequence, RunView view) {
         filter = newFilter;
         cursor = sequence;
+        sought = sequence;
         ahead.clear();
         isAtEnd = false;
         isCounted = false;
@@ -63,6 +68,23 @@ final class MessageSource {
                 ? SequenceList.of(view.reader().lastOfEach(filter, snapshotLast, Integer.MAX_VALUE - 1), cursor)
                 : SequenceList.EMPTY;
         readTo = Math.max(cursor - 1, snapshotLast);
+    }
+
+    /**
+     * Goes on with messages that were taken last. Unlike a {@link #seek} it needn't look at all subjects again.
+     *
+     * @param taken ascending; what was taken behind the first and isn't among them is gone
+     */
+    void giveBack(long[] taken, RunView view) {
+        if (taken[0] < sought) {
+            seek(filter, taken[0], view);
+            return;
+        }
+        cursor = taken[0];
+        for (int i = taken.length - 1; i >= 0; i--) {
+            ahead.addFirst(taken[i]);
+            numPending += taken[i] <= countedUpTo ? 1 : 0;
+        }
     }
 
     /** The sequence before which nothing more is given. */

@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * First deliveries that are recorded before a pull asks for them. Where one pull follows another, the log is then neither in
- * their way nor asked for an entry by each. There are as many as were taken within the last moments; what nobody asks for is
- * withdrawn after as long. If the leader dies before that, they count as delivered: they come again after the ack wait.
+ * their way nor asked for an entry by each. There are as many as were taken or removed within the last moments; what nobody asks
+ * for is withdrawn after as long. If the leader dies before that, they count as delivered: they come again after the ack wait.
  */
 final class PreparedDeliveries {
-    /** How long the moments are. */
-    private static final long WINDOW_NANOS = 20_000_000L;
+    /** The moments last so long, or two of the client's pauses. */
+    private static final long MIN_WINDOW_NANOS = 20_000_000L;
+
+    /** Beside a longer pause between a delivery and the next pull, the wait for a commit counts for little. */
+    private static final long MAX_PAUSE_NANOS = 50_000_000L;
 
     private static final int MAX = 400;
     /** Pulls in a row, each this soon after a delivery, that promise another one. */
@@ -23,6 +26,10 @@ final class PreparedDeliveries {
 
     private final ArrayDeque<ToClient> ready = new ArrayDeque<>();
     private int recording;
+
+    /** Those that have come to nothing since they were last counted. */
+    private int lost;
+
     private boolean isUnwanted;
 
     private long givenStream;
@@ -30,18 +37,18 @@ final class PreparedDeliveries {
 
     private int quickPulls;
     private long givenAtNanos = Long.MIN_VALUE / 2;
+    private long lostAtNanos = Long.MIN_VALUE / 2;
+    private long windowNanos = MIN_WINDOW_NANOS;
     private long windowAtNanos;
-    private int givenInWindow;
-    private int givenBefore;
+    private int goneInWindow;
+    private int goneBefore;
 
     // ---- how many
 
     void pulled(long nowNanos) {
-        quickPulls = isSoon(nowNanos) ? quickPulls + 1 : 0;
-    }
-
-    private boolean isSoon(long nowNanos) {
-        return nowNanos - givenAtNanos < WINDOW_NANOS;
+        long pauseNanos = nowNanos - givenAtNanos;
+        quickPulls = pauseNanos < MAX_PAUSE_NANOS ? quickPulls + 1 : 0;
+        windowNanos = quickPulls == 0 ? MIN_WINDOW_NANOS : Math.max(MIN_WINDOW_NANOS, 2 * pauseNanos);
     }
 
     /** A request was given a message, for the first time or again. */
@@ -49,21 +56,37 @@ final class PreparedDeliveries {
         givenStream = Math.max(givenStream, streamSequence);
         givenConsumer = consumerSequence;
         givenAtNanos = nowNanos;
-        if (nowNanos - windowAtNanos >= WINDOW_NANOS) {
-            givenBefore = nowNanos - windowAtNanos < 2 * WINDOW_NANOS ? givenInWindow : 0;
-            givenInWindow = 0;
-            windowAtNanos = nowNanos;
-        }
-        givenInWindow++;
+        countGone(1, nowNanos);
     }
 
-    /** How many more to prepare. */
-    int missing(long nowNanos) {
-        if (quickPulls < QUICK_PULLS || isUnwanted() || !isSoon(nowNanos)) {
+    private void countGone(int count, long nowNanos) {
+        if (nowNanos - windowAtNanos >= windowNanos) {
+            goneBefore = nowNanos - windowAtNanos < 2 * windowNanos ? goneInWindow : 0;
+            goneInWindow = 0;
+            windowAtNanos = nowNanos;
+        }
+        goneInWindow += count;
+    }
+
+    /**
+     * How many more to prepare. Where the stream removes them, they are filled up sooner; but not while a pull waits, which would
+     * get nothing as long as each one went before it was recorded.
+     */
+    int missing(boolean isAwaited, long nowNanos) {
+        if (lost > 0) {
+            countGone(lost, nowNanos);
+            lost = 0;
+            lostAtNanos = nowNanos;
+        }
+        boolean isLosing = nowNanos - lostAtNanos < windowNanos;
+        if (quickPulls < QUICK_PULLS
+                || isUnwanted()
+                || nowNanos - givenAtNanos >= windowNanos
+                || isLosing && isAwaited) {
             return 0;
         }
-        int target = Math.min(MAX, Math.max(givenBefore, givenInWindow));
-        return size() > target / 4 ? 0 : target - size();
+        int target = Math.min(MAX, Math.max(goneBefore, goneInWindow));
+        return size() > target / (isLosing ? 2 : 4) ? 0 : target - size();
     }
 
     // ---- their way
@@ -79,6 +102,7 @@ final class PreparedDeliveries {
 
     void notRecorded() {
         recording--;
+        lost++;
     }
 
     /** Null where none is recorded yet. */
@@ -87,16 +111,25 @@ final class PreparedDeliveries {
         return ready.peekFirst();
     }
 
+    /** The sequences of those that are recorded, ascending. */
+    long[] sequences() {
+        return ready.stream()
+                .mapToLong(each -> each.delivery().streamSequence())
+                .toArray();
+    }
+
     void take() {
         ready.removeFirst();
     }
 
     void removed(List<SequenceRange> ranges) {
+        int before = ready.size();
         for (SequenceRange range : ranges) {
             if (!ready.isEmpty() && range.last() >= ready.getFirst().delivery().streamSequence()) {
                 retain(sequence -> sequence < range.first() || sequence > range.last());
             }
         }
+        lost += before - ready.size();
     }
 
     /** Removes the deliveries whose sequence doesn't pass. */
@@ -122,13 +155,14 @@ final class PreparedDeliveries {
 
     /** When nobody has asked for them for long enough. */
     long withdrawAtNanos() {
-        return ready.isEmpty() || recording > 0 ? Long.MAX_VALUE : givenAtNanos + WINDOW_NANOS;
+        return ready.isEmpty() || recording > 0 ? Long.MAX_VALUE : givenAtNanos + windowNanos;
     }
 
     /** Nothing is prepared; this was given last. */
     void reset(long streamSequence, long consumerSequence) {
         ready.clear();
         recording = 0;
+        lost = 0;
         quickPulls = 0;
         isUnwanted = false;
         givenStream = streamSequence;

@@ -377,7 +377,7 @@ final class RecordedConsumer extends ConsumerService {
                 && !ordersSubjects
                 && config.maxDeliver() != 1
                 && !pace.holdsBack();
-        int missing = mayWait && pending.nextDue() == null ? prepared.missing(nowNanos) : 0;
+        int missing = mayWait && pending.nextDue() == null ? prepared.missing(hasTaker(), nowNanos) : 0;
         while (missing > 0 && !isFull() && !outgoing.isFull() && !scope.blocks().holdsDoomed(view)) {
             StoredMessage message = source.peek(view);
             if (message == null || client.bytesOf(message, "") > MAX_PREPARED_BYTES) {
@@ -422,15 +422,14 @@ final class RecordedConsumer extends ConsumerService {
 
     /** The log forgets what is prepared. Returns false where it must get there first. */
     private boolean withdraw(RunView view) {
-        ToClient first = prepared.first();
-        if (first == null || !outgoing.isIdle()) {
+        if (prepared.first() == null || !outgoing.isIdle()) {
             return false;
         }
         deliveredStream = prepared.givenStream();
         consumerSequence = prepared.givenConsumer();
         pending.removeRange(deliveredStream + 1, Long.MAX_VALUE);
         outgoing.add(new Withdrawal(new Delivery(deliveredStream, consumerSequence, 0)));
-        seek(first.delivery().streamSequence(), view);
+        source.giveBack(prepared.sequences(), view);
         prepared.reset(deliveredStream, consumerSequence);
         return true;
     }

@@ -16,6 +16,16 @@ final class SequenceRuns {
         }
     }
 
+    /** Adds one that is below all that are there. */
+    void addFirst(long sequence) {
+        Run next = runs.peekFirst();
+        if (next != null && next.first - 1 == sequence) {
+            next.first = sequence;
+        } else {
+            runs.addFirst(new Run(sequence, sequence));
+        }
+    }
+
     boolean isEmpty() {
         return runs.isEmpty();
     }

@@ -54,6 +54,9 @@ final class LeaderHarness {
     final BlockCache blocks = new BlockCache(1 << 20);
     LocalGroup<StreamEntry, StreamReply, StreamEffect> group;
     long nowNanos = 1000 * SECOND;
+    /** How often the leader has looked into the store. */
+    int views;
+
     /** How far the wall clock is off. */
     long clockOffsetNanos;
 
@@ -106,29 +109,43 @@ final class LeaderHarness {
     void beginToConfigure(StreamConfig newConfig) {
         config = newConfig;
         want();
+        applyOne();
+    }
+
+    /** Runs what waits, and applies one entry: what follows from it waits in the log. */
+    void applyOne() {
         run();
         group.applyNext();
         run();
     }
 
-    /** Makes or changes a consumer; its id is its name. */
-    LeaderHarness consumer(ConsumerConfig consumer) {
+    /** As {@link #removeConsumer}, without the log. */
+    void wantNoConsumer(String name) {
+        consumers = consumers.without(name);
+        want();
+    }
+
+    /** As {@link #consumer}, without the log. */
+    void wantConsumer(ConsumerConfig consumer) {
         consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, EPOCH, revision + 1));
         want();
+    }
+
+    /** Makes or changes a consumer; its id is its name. */
+    LeaderHarness consumer(ConsumerConfig consumer) {
+        wantConsumer(consumer);
         settle();
         return this;
     }
 
     void removeConsumer(String name) {
-        consumers = consumers.without(name);
-        want();
+        wantNoConsumer(name);
         settle();
     }
 
     /** The consumer is deleted while its creation is on its way through the log. */
     void createAndRemove(ConsumerConfig consumer) {
-        consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, EPOCH, revision + 1));
-        want();
+        wantConsumer(consumer);
         removeConsumer(consumer.name());
     }
 
@@ -401,6 +418,7 @@ final class LeaderHarness {
 
         @Override
         public View localView() {
+            views++;
             return group.localView();
         }
     }

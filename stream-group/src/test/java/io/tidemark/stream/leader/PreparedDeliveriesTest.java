@@ -10,7 +10,11 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Where one pull follows another, the next deliveries are in the log before they are asked for. */
@@ -62,6 +66,22 @@ final class PreparedDeliveriesTest {
         stream.settle();
 
         assertThat(stream.outbox.take()).extracting(sent -> sent.token(6)).containsExactly("7", "8");
+    }
+
+    /** Finding and counting them anew would be a walk over all subjects. */
+    @Test
+    void whatWasWithdrawnIsNotLookedForAgain() {
+        pullThrice(pull("c").filter("s.*"));
+        int views = stream.views;
+
+        stream.pass(50 * MILLISECOND);
+        stream.pull("c", "inbox", 7);
+        stream.settle();
+
+        assertThat(stream.views).isEqualTo(views);
+        assertThat(stream.outbox.take())
+                .extracting(sent -> sent.token(5) + " " + sent.token(8))
+                .containsExactly("7 5", "8 4", "9 3", "10 2", "11 1", "12 0");
     }
 
     /** The next leader can't know that nobody got them. */
@@ -176,5 +196,53 @@ final class PreparedDeliveriesTest {
         stream.settle();
 
         assertThat(stream.taken()).hasSize(1);
+    }
+
+    @Test
+    void aWorkerAtTheTailOfAFullStreamDoesNotWaitForTheLog() {
+        holdAtMost(100);
+        for (int round = 0; round < 20; round++) {
+            long oldest = stream.stored().get(0);
+            stream.pull("c", "inbox", 10);
+            List<String> atOnce = stream.taken();
+            if (round >= 10) {
+                assertThat(atOnce).hasSize(10).first().isEqualTo("inbox: s.a#" + oldest + " x1");
+            }
+            for (int message = 0; message < 25; message++) {
+                stream.publish("s.a");
+                stream.pass(MILLISECOND);
+            }
+            stream.taken();
+        }
+    }
+
+    @Test
+    void aPullIsServedAlthoughEachPreparedMessageGoesBeforeItIsRecorded() {
+        holdAtMost(1);
+        for (int round = 0; round < 10; round++) {
+            stream.pull("c", "inbox", 1);
+            for (int entry = 0; entry < 8; entry++) {
+                stream.append("s.a");
+                stream.applyOne();
+            }
+            assertThat(stream.taken()).hasSize(1);
+        }
+    }
+
+    @Test
+    void nothingIsPreparedForASlowWorker() {
+        holdAtMost(100);
+        for (int round = 0; round < 5; round++) {
+            stream.pull("c", "inbox", 2);
+            assertThat(stream.taken()).isEmpty();
+            stream.pass(60 * MILLISECOND);
+            assertThat(stream.taken()).hasSize(2);
+        }
+    }
+
+    private void holdAtMost(int messages) {
+        stream.configure(stream(Retention.LIMITS, new StreamLimits(-1, messages, -1, 0, -1, -1, Discard.OLD, false)));
+        stream.consumer(pull("c").build());
+        stream.publish(Collections.nCopies(messages, "s.a").toArray(String[]::new));
     }
 }
