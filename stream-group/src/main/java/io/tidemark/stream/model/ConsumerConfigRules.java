@@ -15,9 +15,12 @@ import io.tidemark.stream.model.ConsumerConfig.Start;
 import io.tidemark.stream.model.StreamConfig.ConsumerLimits;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What a consumer's config may be: nats-server's defaults, checks and texts, in nats-server's order. Pure functions. */
 public final class ConsumerConfigRules {
@@ -396,18 +399,21 @@ public final class ConsumerConfigRules {
     }
 
     private static Optional<Rejected> filterList(List<String> list, Rejected invalid) {
-        for (int i = 0; i < list.size(); i++) {
-            if (!Subject.isValid(list.get(i))) {
+        Set<String> seen = new HashSet<>();
+        Set<String> repeated = list.stream().filter(each -> !seen.add(each)).collect(Collectors.toSet());
+        for (String filter : list) {
+            if (!Subject.isValid(filter)) {
                 return Optional.of(invalid);
             }
-            Subject subject = new Subject(list.get(i));
-            for (int j = 0; j < list.size(); j++) {
-                if (i != j && subject.covers(new Subject(list.get(j)))) {
-                    return Optional.of(JetStreamApiError.CONSUMER_OVERLAPPING_FILTERS.rejected());
-                }
+            if (repeated.contains(filter) || Subject.hasWildcard(filter) && coversAnother(new Subject(filter), list)) {
+                return Optional.of(JetStreamApiError.CONSUMER_OVERLAPPING_FILTERS.rejected());
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean coversAnother(Subject filter, List<String> list) {
+        return list.stream().anyMatch(other -> !other.equals(filter.text()) && filter.covers(new Subject(other)));
     }
 
     private static Optional<Rejected> start(ConsumerConfigRequest request, ConsumerConfig filled) {

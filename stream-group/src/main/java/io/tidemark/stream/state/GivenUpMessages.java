@@ -20,12 +20,16 @@ final class GivenUpMessages {
     /** The lowest sequence of each consumer that has any. */
     private final TreeMap<String, Long> lowest = new TreeMap<>();
 
+    /** None of them is below it: a removal there needn't look at each consumer. */
+    private long lowestOfAll;
+
     GivenUpMessages(int stream) {
         this.stream = stream;
     }
 
     void open(Reads reads, Iterable<String> consumers) {
         lowest.clear();
+        lowestOfAll = 0;
         consumers.forEach(consumer -> find(reads, consumer, 0));
     }
 
@@ -41,6 +45,7 @@ final class GivenUpMessages {
     void add(WriteBatch batch, String consumer, long sequence) {
         batch.put(CONSUMERS, ConsumerTables.givenUpKey(stream, consumer, sequence), Bytes.EMPTY);
         lowest.merge(consumer, sequence, Math::min);
+        lowestOfAll = Math.min(lowestOfAll, sequence);
     }
 
     boolean holds(Reads reads, String consumer, long sequence) {
@@ -68,6 +73,9 @@ final class GivenUpMessages {
 
     /** Nothing is stored below it any more. */
     void trim(WriteBatch batch, long firstSequence) {
+        if (firstSequence <= lowestOfAll) {
+            return;
+        }
         List<String> behind = lowest.entrySet().stream()
                 .filter(each -> each.getValue() < firstSequence)
                 .map(Map.Entry::getKey)
@@ -76,6 +84,7 @@ final class GivenUpMessages {
             drop(batch, consumer, first(consumer), firstSequence);
             find(batch, consumer, firstSequence);
         }
+        lowestOfAll = lowest.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     }
 
     /** The consumer begins anew, or is gone. */
@@ -94,7 +103,8 @@ final class GivenUpMessages {
                 ConsumerTables.givenUpKey(stream, consumer, end));
     }
 
-    private List<Long> between(Reads reads, String consumer, long first, long last, int limit) {
+    /** Up to {@code limit} of those that the rows name between two sequences (inclusive). */
+    List<Long> between(Reads reads, String consumer, long first, long last, int limit) {
         List<Long> found = new ArrayList<>();
         Bytes from = ConsumerTables.givenUpKey(stream, consumer, first);
         Bytes end = ConsumerTables.givenUpKey(stream, consumer, last == Long.MAX_VALUE ? last : last + 1);
