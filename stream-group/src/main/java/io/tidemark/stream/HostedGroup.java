@@ -108,6 +108,12 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
+    /** False where the stream is known to have another retention. */
+    boolean mayRetainByInterest(int number) {
+        HostedStream stream = streams.get(number);
+        return stream == null || stream.mayRetainByInterest();
+    }
+
     /** Null before the group was attached. */
     @Nullable
     Group<StreamEntry, StreamReply> group() {

@@ -51,6 +51,8 @@ final class HostedStream {
     /** Whether the leader here has found in the log what is wanted. */
     private volatile boolean isReady;
 
+    private volatile boolean mayRetainByInterest = true;
+
     /** Proposes a command, or refuses it where there is no room for the messages that it brings along. */
     interface Guard {
         CompletableFuture<StreamReply> propose(StreamCommand command, Supplier<CompletableFuture<StreamReply>> propose);
@@ -131,9 +133,15 @@ final class HostedStream {
 
     private void want(WantedStream newWanted) {
         wanted = newWanted;
+        mayRetainByInterest = newWanted.config().retention() == StreamConfig.Retention.INTEREST;
         if (leader != null) {
             leader.wanted(newWanted);
         }
+    }
+
+    /** False where the stream is known to have another retention. */
+    boolean mayRetainByInterest() {
+        return mayRetainByInterest;
     }
 
     /** Gives the stream's leader to {@code use}; null where this node doesn't lead. */

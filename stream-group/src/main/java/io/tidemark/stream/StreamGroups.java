@@ -326,7 +326,9 @@ public final class StreamGroups implements LocalStreams {
                     .thenCompose(view -> describe(view, hosted, group, describe));
         }
         ReadMessages read = (ReadMessages) request;
-        return read.selector().kind() == MessageSelector.Kind.AWAITED ? await(hosted, group, read) : read(group, read);
+        return read.selector().kind() == MessageSelector.Kind.AWAITED
+                ? await(hosted, group, read)
+                : read(hosted, group, read);
     }
 
     private CompletableFuture<StreamResponse> await(
@@ -341,25 +343,32 @@ public final class StreamGroups implements LocalStreams {
             }
         });
         return waited.thenCompose(last -> last.isEmpty()
-                ? read(group, read)
+                ? read(hosted, group, read)
                 : CompletableFuture.completedFuture(new StreamResponse.Messages(List.of(), 0, last.getAsLong(), 0)));
     }
 
-    private CompletableFuture<StreamResponse> read(Group<StreamEntry, StreamReply> group, ReadMessages read) {
+    private CompletableFuture<StreamResponse> read(
+            HostedGroup hosted, Group<StreamEntry, StreamReply> group, ReadMessages read) {
+        boolean retainsByInterest = hosted.mayRetainByInterest(read.stream());
+        Function<Reads, StreamReader> reader =
+                reads -> StreamReader.forClients(reads, read.stream(), blocks, retainsByInterest);
         AtomicReference<@Nullable StreamResponse> early = new AtomicReference<>();
-        return group.read(view -> early.set(inMemory(view, read))).thenCompose(view -> {
+        return group.read(view -> early.set(inMemory(view, reader, read))).thenCompose(view -> {
             StreamResponse found = early.get();
             if (found != null) {
                 view.close();
                 return CompletableFuture.completedFuture(found);
             }
             return CompletableFuture.supplyAsync(
-                    () -> reading(read.stream(), all -> messages(all, read)).apply(view), runtime.pool());
+                    () -> reading(read.stream(), all -> messages(reader.apply(all), read))
+                            .apply(view),
+                    runtime.pool());
         });
     }
 
-    /** A key's value, where that needs no disk: else null. */
-    private @Nullable StreamResponse inMemory(View view, ReadMessages read) {
+    /** A key's value, where that needs no disk and no walk: else null. */
+    private static @Nullable StreamResponse inMemory(
+            View view, Function<Reads, StreamReader> readerOf, ReadMessages read) {
         MessageSelector selector = read.selector();
         boolean isValue = selector.kind() == MessageSelector.Kind.LAST
                 && selector.subjects().size() == 1
@@ -370,14 +379,14 @@ public final class StreamGroups implements LocalStreams {
         try {
             Reads inMemory = view.inMemory();
             checkPresent(inMemory, read.stream());
-            return messages(inMemory, read);
+            StreamReader reader = readerOf.apply(inMemory);
+            return reader.hidesSome() ? null : messages(reader, read);
         } catch (NotInMemoryException e) {
             return null;
         }
     }
 
-    private StreamResponse messages(Reads reads, ReadMessages read) {
-        StreamReader reader = StreamReader.forClients(reads, read.stream(), blocks);
+    private static StreamResponse messages(StreamReader reader, ReadMessages read) {
         if (read.selector().kind() != MessageSelector.Kind.LAST && reader.awaitsRepair()) {
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + read.stream() + " is being repaired");
         }

@@ -78,11 +78,13 @@ final class RetentionTimers {
             nextAgeCheckNanos = nowNanos + Math.max(MIN_AGE_WAIT_NANOS, leftNanos);
             return;
         }
-        isExpiring = true;
         nextAgeCheckNanos = nowNanos + SWEEP_INTERVAL_NANOS;
-        log.propose(
-                new StreamCommand.RemoveExpired(epochNanos.getAsLong() - maxAgeNanos),
-                (reply, failure) -> isExpiring = false);
+        long cutoffNanos = epochNanos.getAsLong() - maxAgeNanos;
+        // After the age was raised, an earlier cutoff would bring back what the removal under way has hidden.
+        if (cutoffNanos >= view.reader().expiringUpToNanos()) {
+            isExpiring = true;
+            log.propose(new StreamCommand.RemoveExpired(cutoffNanos), (reply, failure) -> isExpiring = false);
+        }
     }
 
     private void proposeFree(long nowNanos) {

@@ -2,8 +2,12 @@ package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.WantedConsumers;
 import io.tidemark.stream.state.ConsumerReader;
+import io.tidemark.stream.state.ConsumerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +25,11 @@ import org.slf4j.LoggerFactory;
 final class WantedLog {
     private static final Logger LOG = LoggerFactory.getLogger(WantedLog.class);
     private static final long RETRY_NANOS = 100_000_000L;
+
+    /** How long a change waits for a sweep of unneeded messages: well within the time that clients wait for an answer. */
+    private static final long MAX_SWEEP_WAIT_NANOS = 2_000_000_000L;
+
+    private static final long SWEEP_LOOK_NANOS = 10_000_000L;
 
     private final int stream;
     private final LeaderLog log;
@@ -41,6 +50,7 @@ final class WantedLog {
     private boolean hasFailed;
     private boolean isStopped;
     private long nextAtNanos = Long.MAX_VALUE;
+    private long sweepWaitEndsAtNanos = Long.MAX_VALUE;
 
     /** So many consumers the log holds as long as its consumers have that revision. */
     private record Count(long revision, int consumers) {}
@@ -103,12 +113,17 @@ final class WantedLog {
         try (RunView view = new RunView(log, stream)) {
             List<StreamCommand> difference = WantedDifference.between(
                     target, reachedConsumers, proposed, view.reader(), new ConsumerReader(view.view(), stream));
+            if (awaitsSweep(difference, view)) {
+                return;
+            }
             if (difference.isEmpty()) {
                 reached(target, view);
                 return;
             }
-            underWay = difference.size();
-            for (StreamCommand command : difference) {
+            List<StreamCommand> commands = new ArrayList<>();
+            difference.forEach(command -> commands.addAll(shortened(command, view)));
+            underWay = commands.size();
+            for (StreamCommand command : commands) {
                 if (command instanceof StreamCommand.RemoveConsumer remove) {
                     steps.removing(remove.consumerId());
                 } else if (command instanceof StreamCommand.PutConsumer put) {
@@ -117,6 +132,50 @@ final class WantedLog {
                 log.propose(command, (reply, failure) -> applied(target, reply, failure));
             }
         }
+    }
+
+    /** A consumer or a retention that came before the end of a sweep would bring back the messages that it has yet to reach. */
+    private boolean awaitsSweep(List<StreamCommand> difference, RunView view) {
+        long now = nowNanos.getAsLong();
+        boolean waits = now < sweepWaitEndsAtNanos
+                && difference.stream().anyMatch(WantedLog::mayKeepOldMessages)
+                && view.reader().isSweepingUnneeded();
+        sweepWaitEndsAtNanos = waits ? Math.min(sweepWaitEndsAtNanos, now + MAX_SWEEP_WAIT_NANOS) : Long.MAX_VALUE;
+        nextAtNanos = waits ? now + SWEEP_LOOK_NANOS : Long.MAX_VALUE;
+        return waits;
+    }
+
+    private static boolean mayKeepOldMessages(StreamCommand command) {
+        return command instanceof StreamCommand.PutConsumer put
+                        && put.config().start().policy() != DeliverPolicy.NEW
+                || command instanceof StreamCommand.Configure configure
+                        && configure.config().retention() != Retention.INTEREST;
+    }
+
+    /**
+     * Behind a removed consumer with {@code max_deliver}, apply sweeps an interest stream from its beginning, for what was given
+     * up in format 1. Where nothing is that old, the consumer loses its limit first, and the sweep begins where it stood.
+     */
+    private List<StreamCommand> shortened(StreamCommand command, RunView view) {
+        if (!(command instanceof StreamCommand.RemoveConsumer remove)) {
+            return List.of(command);
+        }
+        ConsumerSnapshot leaving = new ConsumerReader(view.view(), stream).outline(remove.consumerId());
+        StreamConfig config = view.reader().config();
+        boolean isInterest = config != null && config.retention() == Retention.INTEREST;
+        if (!isInterest
+                || leaving == null
+                || leaving.config().maxDeliver() <= 0
+                || view.reader().holdsFormat1()) {
+            return List.of(command);
+        }
+        return List.of(
+                new StreamCommand.PutConsumer(
+                        leaving.id(),
+                        leaving.config().withoutMaxDeliver(),
+                        leaving.createdAtNanos(),
+                        remove.metaRevision()),
+                remove);
     }
 
     private void applied(WantedStream target, @Nullable StreamReply reply, @Nullable Throwable failure) {

@@ -56,20 +56,26 @@ public record ConsumerConfig(
 
     /** The same under another name. */
     ConsumerConfig named(String newName) {
-        return with(newName, metadata, pauseUntilNanos);
+        return with(newName, maxDeliver, metadata, pauseUntilNanos);
     }
 
     /** The same with other metadata. */
     public ConsumerConfig withMetadata(Map<String, String> newMetadata) {
-        return with(name, newMetadata, pauseUntilNanos);
+        return with(name, maxDeliver, newMetadata, pauseUntilNanos);
     }
 
     /** The same, paused until then; 0: not paused. */
     public ConsumerConfig paused(long untilNanos) {
-        return with(name, metadata, untilNanos);
+        return with(name, maxDeliver, metadata, untilNanos);
     }
 
-    private ConsumerConfig with(String newName, Map<String, String> newMetadata, long newPauseUntilNanos) {
+    /** The same, delivering a message however often it takes. */
+    public ConsumerConfig withoutMaxDeliver() {
+        return with(name, -1, metadata, pauseUntilNanos);
+    }
+
+    private ConsumerConfig with(
+            String newName, int newMaxDeliver, Map<String, String> newMetadata, long newPauseUntilNanos) {
         return new ConsumerConfig(
                 newName,
                 namedBy,
@@ -77,7 +83,7 @@ public record ConsumerConfig(
                 start,
                 ackPolicy,
                 ackWaitNanos,
-                maxDeliver,
+                newMaxDeliver,
                 backoffNanos,
                 filterSubjects,
                 filterForm,

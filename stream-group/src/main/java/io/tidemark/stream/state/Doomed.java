@@ -10,10 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that a purge, a roll-up or a lowered limit per subject has removed for clients, and that later commands take out
- * of the tables. As one view sees them; one thread.
+ * of the tables; for readers also those that have {@link Lapsed}. As one view sees them; one thread.
  */
 public final class Doomed {
     private static final int MAX_REMEMBERED = 10_000;
@@ -27,9 +28,12 @@ public final class Doomed {
     /** By subject: the oldest sequence that the limit has room for. */
     private final Map<String, Long> oldestKept = new HashMap<>();
 
+    private final @Nullable Lapsed lapsed;
+
     private record Reach(SubjectFilter filter, long before) {}
 
-    Doomed(Reads reads, int stream, Totals totals, boolean mayBeAny) {
+    Doomed(Reads reads, int stream, Totals totals, boolean mayBeAny, @Nullable Lapsed lapsed) {
+        this.lapsed = lapsed;
         this.reads = reads;
         this.stream = stream;
         this.totals = totals;
@@ -46,7 +50,7 @@ public final class Doomed {
     }
 
     public boolean isEmpty() {
-        return purges.isEmpty() && perSubject == 0;
+        return purges.isEmpty() && perSubject == 0 && lapsed == null;
     }
 
     public boolean includes(StoredMessage message) {
@@ -54,6 +58,27 @@ public final class Doomed {
     }
 
     boolean includes(String subject, long sequence) {
+        return goesWithOlder(subject, sequence) || lapsed != null && lapsed.includes(subject, sequence);
+    }
+
+    /** The newest message of the present subject that isn't doomed, from one of its sequences backward; 0 where all are. */
+    long newestSpared(SubjectMatches matches, long from) {
+        String name = matches.subject().utf8();
+        if (!includes(name, from)) {
+            return from;
+        }
+        long[] spared = {0};
+        if (lapsed != null) {
+            SubjectIndex.newest(reads, stream, totals, matches.subject(), matches.bounds(), from, sequence -> {
+                spared[0] = includes(name, sequence) ? 0 : sequence;
+                return spared[0] == 0 && !goesWithOlder(name, sequence);
+            });
+        }
+        return spared[0];
+    }
+
+    /** Whether a removal takes the message that takes all older ones of its subject, too. */
+    private boolean goesWithOlder(String subject, long sequence) {
         if (isPurged(subject, sequence)) {
             return true;
         }

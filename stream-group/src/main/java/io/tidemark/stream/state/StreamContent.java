@@ -65,7 +65,7 @@ final class StreamContent {
 
     /** The messages that the entry takes for gone, until it begins another removal. */
     Doomed doomed(Reads reads) {
-        return new Doomed(reads, stream, totals, mayHoldDoomed());
+        return new Doomed(reads, stream, totals, mayHoldDoomed(), null);
     }
 
     /** A subject's last message; null where it has none, or only doomed ones. */

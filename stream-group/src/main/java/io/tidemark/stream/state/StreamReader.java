@@ -40,38 +40,55 @@ public final class StreamReader {
     private final Reads reads;
     private final int stream;
     private final ReadBlocks read;
+    private final Sight sight;
     private final boolean hidesDoomed;
     private @Nullable BlockLog blocks;
     private @Nullable Doomed doomed;
 
-    public StreamReader(Reads reads, int stream) {
-        this(reads, stream, ReadBlocks.NONE, false);
+    /** What a reader makes of messages that are about to be removed. */
+    private enum Sight {
+        /** Finds them; {@link #doomed} tells which a consumer must not get. */
+        STORED,
+        /** Hides them, but for the {@link Lapsed} ones. */
+        APPLY,
+        CLIENT,
+        CLIENT_OF_INTEREST
     }
 
-    private StreamReader(Reads reads, int stream, ReadBlocks read, boolean hidesDoomed) {
+    public StreamReader(Reads reads, int stream) {
+        this(reads, stream, ReadBlocks.NONE, Sight.STORED);
+    }
+
+    private StreamReader(Reads reads, int stream, ReadBlocks read, Sight sight) {
         this.reads = reads;
         this.stream = stream;
         this.read = read;
-        this.hidesDoomed = hidesDoomed;
+        this.sight = sight;
+        hidesDoomed = sight != Sight.STORED;
     }
 
     /**
      * A reader that neither finds nor scans what is {@link Doomed}.
      *
      * @param read of all streams
+     * @param retainsByInterest false where the stream is known not to: that saves a row's read
      */
-    public static StreamReader forClients(Reads reads, int stream, ReadBlocks read) {
-        return new StreamReader(reads, stream, read, true);
+    public static StreamReader forClients(Reads reads, int stream, ReadBlocks read, boolean retainsByInterest) {
+        return new StreamReader(reads, stream, read, retainsByInterest ? Sight.CLIENT_OF_INTEREST : Sight.CLIENT);
     }
 
+    /** The reader by which apply decides. */
     StreamReader hidingDoomed() {
-        return forClients(reads, stream, read);
+        return new StreamReader(reads, stream, read, Sight.APPLY);
     }
 
     public Doomed doomed() {
         if (doomed == null) {
+            Lapsed lapsed = sight == Sight.APPLY
+                    ? null
+                    : Lapsed.find(reads, stream, blocks(), sight == Sight.CLIENT_OF_INTEREST);
             doomed = new Doomed(
-                    reads, stream, blocks().totals(), blocks().totals().mayHoldDoomed());
+                    reads, stream, blocks().totals(), blocks().totals().mayHoldDoomed(), lapsed);
         }
         return doomed;
     }
@@ -97,7 +114,23 @@ public final class StreamReader {
         return Unfinished.isLeft(reads, stream)
                 || IndexSweep.isLeft(reads, stream)
                 || totals().holdsDoomed
+                || expiringUpToNanos() > 0
                 || awaitsRepair();
+    }
+
+    /** What was stored at or before this time is being removed for its age, in steps; 0 where nothing is. */
+    public long expiringUpToNanos() {
+        return blocks().totals().expireAtNanos;
+    }
+
+    /** True while messages that have lost their last consumer are being removed, in steps. */
+    public boolean isSweepingUnneeded() {
+        return Unfinished.unswept(reads, stream) != null;
+    }
+
+    /** Whether messages may be left that were stored in format 1, whose consumers kept no row of what they gave up. */
+    public boolean holdsFormat1() {
+        return blocks().totals().firstSequence < blocks().totals().measuredFrom;
     }
 
     /** True while a walk in order may miss messages, see {@link Overlaps} and {@link IndexSweep}. */
@@ -172,7 +205,7 @@ public final class StreamReader {
 
     /** The last matching message; null where there is none. */
     public @Nullable StoredMessage last(SubjectFilter filter) {
-        if (isEverything(filter) || hasWildcard(filter)) {
+        if (isEverything(filter) || hasWildcard(filter) || hidesSome()) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
             return sequence == 0 ? null : find(sequence);
         }
@@ -180,7 +213,7 @@ public final class StreamReader {
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 SubjectSummary.Place own = matches.last();
-                if ((last == null || own.sequence() > last.sequence()) && !isHidden(matches, own.sequence())) {
+                if (last == null || own.sequence() > last.sequence()) {
                     last = own;
                 }
             }
@@ -188,11 +221,14 @@ public final class StreamReader {
         return last == null ? null : blocks().at(reads, last);
     }
 
-    /** Where a message is hidden, so are all older ones of its subject. */
-    private boolean isHidden(SubjectMatches matches, long sequence) {
-        return hidesDoomed
-                && !doomed().isEmpty()
-                && doomed().includes(matches.subject().utf8(), sequence);
+    /** Whether this reader leaves out messages that are stored: then it may walk over many. */
+    public boolean hidesSome() {
+        return hidesDoomed && !doomed().isEmpty();
+    }
+
+    /** The present subject's newest message that isn't hidden, from one of its sequences backward; 0 where there is none. */
+    private long visible(SubjectMatches matches, long sequence) {
+        return sequence > 0 && hidesSome() ? doomed().newestSpared(matches, sequence) : sequence;
     }
 
     /** Null where the message isn't there (any more). */
@@ -289,7 +325,7 @@ public final class StreamReader {
     /** The last matching sequence at or before {@code upToSequence}; 0 where there is none. */
     public long lastSequence(SubjectFilter filter, long upToSequence) {
         long last = lastStored(filter, upToSequence);
-        boolean isHidden = last > 0 && hidesDoomed && !doomed().isEmpty() && find(last) == null;
+        boolean isHidden = last > 0 && hidesSome() && find(last) == null;
         return isHidden ? lastBySubjects(filter, totals(), upToSequence) : last;
     }
 
@@ -312,8 +348,8 @@ public final class StreamReader {
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
                 long own = lastOf(totals, matches, upToSequence);
-                if (own > last && !isHidden(matches, own)) {
-                    last = own;
+                if (own > last) {
+                    last = Math.max(last, visible(matches, own));
                 }
             }
         }
@@ -426,8 +462,8 @@ public final class StreamReader {
         List<Long> sequences = new ArrayList<>();
         try (SubjectMatches matches = subjects(filter)) {
             while (sequences.size() <= limit && matches.next()) {
-                long last = lastOf(totals, matches, upToSequence);
-                if (last > 0 && !isHidden(matches, last)) {
+                long last = visible(matches, lastOf(totals, matches, upToSequence));
+                if (last > 0) {
                     sequences.add(last);
                 }
             }

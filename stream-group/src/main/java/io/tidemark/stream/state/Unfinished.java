@@ -11,6 +11,7 @@ import io.tidemark.stream.command.FrameOperation.Purge;
 import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply.FrameOutcome.Purged;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig.Retention;
@@ -286,6 +287,18 @@ final class Unfinished {
             long next = Math.min(round.i64(), from);
             batch.put(StreamTables.STATE, key, round(next, Math.max(round.i64(), end), round.u8() == 1));
         }
+    }
+
+    /** Where a stream may still hold messages that have lost their last consumer; null where it holds none. */
+    static @Nullable SequenceRange unswept(Reads reads, int stream) {
+        Bytes running = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.INTEREST_ROW));
+        if (running == null) {
+            return null;
+        }
+        BytesReader round = new BytesReader(running);
+        long next = round.i64();
+        long end = round.i64();
+        return round.u8() == 1 ? new SequenceRange(1, Long.MAX_VALUE) : new SequenceRange(next, end - 1);
     }
 
     private void dropUnneeded(long limit) {

@@ -111,9 +111,7 @@ final class BoundedWorkTest {
         stream.apply(stream.nextConsumer(Configs.consumer("some", List.of("a.1"))));
         fill();
         command.accept(this);
-        if (!option.contains("interest")) {
-            assertThat(stream.visible().size()).as("readable at once").isEqualTo(left);
-        }
+        assertThat(stream.visible().size()).as("readable at once").isEqualTo(left);
         boundedSteps();
 
         StreamState state = stream.reader().state();

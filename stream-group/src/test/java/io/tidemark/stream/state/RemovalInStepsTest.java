@@ -153,6 +153,6 @@ final class RemovalInStepsTest {
     }
 
     private StreamReader forClients() {
-        return StreamReader.forClients(stream.counted(), StreamHarness.STREAM, ReadBlocks.NONE);
+        return StreamReader.forClients(stream.counted(), StreamHarness.STREAM, ReadBlocks.NONE, false);
     }
 }

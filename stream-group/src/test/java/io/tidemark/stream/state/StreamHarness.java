@@ -158,7 +158,7 @@ final class StreamHarness {
     List<Long> visible() {
         List<Long> sequences = new ArrayList<>();
         try (MessageCursor messages =
-                StreamReader.forClients(store, STREAM, ReadBlocks.NONE).scan(SubjectFilter.ALL, 1)) {
+                StreamReader.forClients(store, STREAM, ReadBlocks.NONE, true).scan(SubjectFilter.ALL, 1)) {
             while (messages.next()) {
                 sequences.add(messages.message().sequence());
             }
