@@ -10,37 +10,90 @@ import io.tidemark.stream.model.StreamFeatures.Republish;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectMapper;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Publishes what a stream has stored again, under other subjects and with headers that say where it stands. */
+/**
+ * Publishes what a stream has stored again, under other subjects and with headers that say where it stands. Owned by the
+ * leader's thread.
+ */
 final class Republisher {
-    private final String account;
-    private final StreamConfig config;
-    private final Republish republish;
-    private final SubjectMapper mapper;
+    private static final Logger LOG = LoggerFactory.getLogger(Republisher.class);
+
+    /** So much waits for the stream's account to be known here. */
+    private static final long MAX_WAITING_BYTES = 1 << 20;
+
+    private final int stream;
     private final Outbox outbox;
     private final SplittableRandom random;
+    private final List<MessagesArrived> waiting = new ArrayList<>();
+    private long waitingBytes;
+    private long lost;
+    private @Nullable String account;
+    private @Nullable Rule rule;
 
-    private Republisher(LeaderScope scope, Republish republish, SubjectMapper mapper) {
-        account = scope.account();
-        config = scope.config();
-        outbox = scope.outbox();
-        random = scope.random();
-        this.republish = republish;
-        this.mapper = mapper;
+    private record Rule(StreamConfig config, Republish republish, SubjectMapper mapper) {}
+
+    Republisher(int stream, Outbox outbox, SplittableRandom random) {
+        this.stream = stream;
+        this.outbox = outbox;
+        this.random = random;
     }
 
-    /** Null where the stream republishes nothing. */
-    static @Nullable Republisher of(LeaderScope scope) {
-        Republish republish = scope.config().features().republish();
-        SubjectMapper mapper = republish == null
+    /** @param config as the stream's log holds it; null where it holds none yet */
+    void configured(@Nullable StreamConfig config) {
+        Republish republish = config == null ? null : config.features().republish();
+        rule = config == null || republish == null
                 ? null
-                : SubjectMapper.of(republish.transform()).orElse(null);
-        return republish == null || mapper == null ? null : new Republisher(scope, republish, mapper);
+                : SubjectMapper.of(republish.transform())
+                        .map(mapper -> new Rule(config, republish, mapper))
+                        .orElse(null);
+    }
+
+    /** The stream's account is known: what has waited for that leaves. */
+    void belongsTo(String newAccount) {
+        account = newAccount;
+        waiting.forEach(this::republish);
+        waiting.clear();
+        tellOfLost();
     }
 
     void republish(MessagesArrived arrived) {
+        if (account != null && rule != null) {
+            publish(arrived, account, rule);
+        } else if (account == null && waitingBytes < MAX_WAITING_BYTES) {
+            waiting.add(arrived);
+            waitingBytes += arrived.block().bytes().array().length;
+        } else if (account == null) {
+            lost += arrived.block().count();
+        }
+    }
+
+    /** This member doesn't lead any more. */
+    void stop() {
+        waiting.forEach(arrived -> lost += arrived.block().count());
+        waiting.clear();
+        tellOfLost();
+    }
+
+    private void tellOfLost() {
+        if (lost > 0) {
+            LOG.warn(
+                    "stored messages weren't republished: their account wasn't known here yet stream={} messages={}",
+                    stream,
+                    lost);
+            lost = 0;
+        }
+    }
+
+    private void publish(MessagesArrived arrived, String inAccount, Rule by) {
+        StreamConfig config = by.config;
+        Republish republish = by.republish;
+        SubjectMapper mapper = by.mapper;
         MessageBlock.Walk message = arrived.block().walk();
         while (message.next()) {
             String subject = message.subject();
@@ -61,7 +114,7 @@ final class Republisher {
                 if (republish.headersOnly()) {
                     headers = HeaderBlock.with(headers, "Nats-Msg-Size", Integer.toString(message.payloadSize()));
                 }
-                outbox.publish(account, to, headers, republish.headersOnly() ? Bytes.EMPTY : message.payload());
+                outbox.publish(inAccount, to, headers, republish.headersOnly() ? Bytes.EMPTY : message.payload());
             }
         }
     }

@@ -51,6 +51,7 @@ public final class StreamLeader {
     private final ProgressLog progress;
     private final RetentionTimers retention;
     private final WantedLog wanted;
+    private final Republisher republisher;
     /** What came before the consumers were known here, in order. */
     private final List<Runnable> readyWaits = new ArrayList<>();
 
@@ -61,7 +62,6 @@ public final class StreamLeader {
     private OriginFeeds feeds = OriginFeeds.NONE;
     private @Nullable DeadLetterOffice deadLetters;
     private @Nullable LeaderScope scope;
-    private @Nullable Republisher republisher;
     private long retiredUntilNanos = Long.MIN_VALUE;
     private long expectedRunNanos = Long.MAX_VALUE;
     private long lastRunNanos;
@@ -75,6 +75,7 @@ public final class StreamLeader {
         random = new SplittableRandom(seed);
         progress = new ProgressLog(stream, log, consumers, ports.nowNanos());
         retention = new RetentionTimers(log, ports.epochNanos(), nowNanos);
+        republisher = new Republisher(stream, ports.outbox(), random);
         wanted = new WantedLog(stream, log, ports.nowNanos(), new WantedLog.Steps() {
             @Override
             public void removing(String consumerId) {
@@ -91,6 +92,7 @@ public final class StreamLeader {
         try (View view = log.localView()) {
             StreamReader reader = new StreamReader(view, stream);
             blocks = new HeldBlocks(ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
+            republisher.configured(reader.config());
             if (reader.needsFreeing()) {
                 retention.free();
             }
@@ -124,6 +126,7 @@ public final class StreamLeader {
 
     /** What the meta group wants; the difference is proposed. Older than the last one: ignored. */
     public void wanted(WantedStream newWanted) {
+        republisher.belongsTo(newWanted.account());
         wanted.want(newWanted);
     }
 
@@ -159,7 +162,6 @@ public final class StreamLeader {
                     random,
                     ports.epochNanos());
             retention.configured(nowNanos);
-            republisher = Republisher.of(scope);
             feeds = feeds.following(scope, log, ports.origins(), view, ports.nowNanos());
         }
         if (isFirst) {
@@ -258,18 +260,12 @@ public final class StreamLeader {
 
     private void arrived(MessagesArrived arrived, long nowNanos) {
         if (!arrived.previous().isEmpty()) {
-            whenReady(() -> republish(arrived));
+            republisher.republish(arrived);
         }
         if (blocks.arrived(arrived, !consumers.isEmpty())) {
             awaited.arrived(arrived);
             retention.arrived(nowNanos);
             consumers.arrived(arrived, blocks.last());
-        }
-    }
-
-    private void republish(MessagesArrived arrived) {
-        if (republisher != null) {
-            republisher.republish(arrived);
         }
     }
 
@@ -307,6 +303,7 @@ public final class StreamLeader {
 
     private void configured(long nowNanos) {
         try (RunView view = new RunView(log, stream)) {
+            republisher.configured(view.reader().config());
             openScope(wanted.wanted(), view, nowNanos);
             LeaderScope current = scope;
             if (current != null) {
@@ -567,6 +564,7 @@ public final class StreamLeader {
         blocks.release();
         consumers.all().forEach(service -> service.stop(status));
         wanted.stop();
+        republisher.stop();
         runAll(readyWaits);
         progress.stop();
         awaited.stop();
