@@ -53,6 +53,9 @@ abstract class ConsumerService {
     /** Something may be given that wasn't before. */
     boolean hasMore;
 
+    /** Since where this leader knows that the consumer has skipped nothing. */
+    FinishedJobs.Run run;
+
     private SubjectFilter filter;
     private @Nullable AutoCloseable watch;
     private long sentConsumerSequence;
@@ -74,6 +77,7 @@ abstract class ConsumerService {
         resets = snapshot.position().resets();
         sentConsumerSequence = consumerSequence;
         sentStreamSequence = deliveredStream;
+        run = new FinishedJobs.Run(deliveredStream + 1, filter, resets);
         configure(scope, config, nowNanos);
     }
 
@@ -103,6 +107,7 @@ abstract class ConsumerService {
         configure(newScope, newConfig, nowNanos);
         if (filterChanged) {
             filter = SubjectFilter.of(config.filterSubjects());
+            run = new FinishedJobs.Run(Math.max(run.from(), source.cursor()), filter, run.resets());
             seek(source.cursor(), view);
         }
         hasMore = true;
@@ -229,6 +234,8 @@ abstract class ConsumerService {
     void reset(ConsumerSnapshot snapshot, RunView view, long nowNanos) {
         sentConsumerSequence = snapshot.position().deliveredConsumer();
         sentStreamSequence = snapshot.position().deliveredStream();
+        run = new FinishedJobs.Run(
+                sentStreamSequence + 1, filter, snapshot.position().resets());
         hasMore = true;
     }
 

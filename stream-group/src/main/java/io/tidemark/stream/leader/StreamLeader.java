@@ -17,6 +17,7 @@ import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.command.StreamResponse.OriginStatus;
+import io.tidemark.stream.model.SourcingConsumer;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.state.ConsumerReader;
 import io.tidemark.stream.state.ConsumerSnapshot;
@@ -51,6 +52,7 @@ public final class StreamLeader {
     private final ProgressLog progress;
     private final RetentionTimers retention;
     private final WantedLog wanted;
+    private final FinishedJobs finishedJobs;
     private final Republisher republisher;
     /** What came before the consumers were known here, in order. */
     private final List<Runnable> readyWaits = new ArrayList<>();
@@ -75,6 +77,7 @@ public final class StreamLeader {
         random = new SplittableRandom(seed);
         progress = new ProgressLog(stream, log, consumers, ports.nowNanos());
         retention = new RetentionTimers(log, ports.epochNanos(), nowNanos);
+        finishedJobs = new FinishedJobs(stream, log);
         republisher = new Republisher(stream, ports.outbox(), random);
         wanted = new WantedLog(stream, log, ports.nowNanos(), new WantedLog.Steps() {
             @Override
@@ -293,6 +296,10 @@ public final class StreamLeader {
         ConsumerService service = consumers.remove(id);
         if (service != null) {
             service.stop(status);
+            if (SourcingConsumer.isOne(service.config())
+                    && service.scope.config().retention() == StreamConfig.Retention.WORK_QUEUE) {
+                finishedJobs.copyLeft(consumers.all());
+            }
         }
     }
 
@@ -489,6 +496,7 @@ public final class StreamLeader {
                 serve(view, nowNanos);
             }
             retention.advance(scope, view, nowNanos);
+            finishedJobs.advance(view, nowNanos);
             if (deadLetters != null && scope != null) {
                 deadLetters.advance(scope, view, nowNanos);
             }
@@ -542,7 +550,7 @@ public final class StreamLeader {
         if (canServe) {
             deadline = Math.min(deadline, nextServeNanos);
         }
-        deadline = Math.min(deadline, feeds.nextDeadlineNanos());
+        deadline = Math.min(deadline, Math.min(feeds.nextDeadlineNanos(), finishedJobs.nextDeadlineNanos()));
         if (deadLetters != null) {
             deadline = Math.min(deadline, deadLetters.nextDeadlineNanos());
         }
