@@ -132,6 +132,28 @@ final class StreamGroupsTest {
     }
 
     @Test
+    void aPullWaitsForALeaderThatIsNotReadyYet() throws Exception {
+        GroupId young = new GroupId(new UUID(5, 7));
+        try (LocalGroup<StreamEntry, StreamReply, StreamEffect> started =
+                LocalGroup.start(groups.spec(young, "young", List.of(), Set.of(9)), new MemoryStore(), () -> 1)) {
+            groups.attach(started);
+            CompletableFuture<StreamResponse> pulled = groups.handle(new StreamRequest.Pull(
+                    9, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+
+            WantedConsumer consumer = new WantedConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5);
+            groups.wanted(
+                    young,
+                    9,
+                    new WantedStream(
+                            "id", "ACC", LeaderFixtures.stream(), 1, WantedConsumers.of(List.of(consumer)), 0, 5));
+
+            assertThat(pulled.get(30, TimeUnit.SECONDS)).isEqualTo(new StreamResponse.Accepted());
+        } finally {
+            groups.detach(young);
+        }
+    }
+
+    @Test
     void aMemberThatIsElectedBeforeItStopsLeadsNothing() {
         LocalGroup<StreamEntry, StreamReply, StreamEffect> member = Objects.requireNonNull(group);
         member.stepDown();
