@@ -16,6 +16,7 @@ public final class ConsumerNeeds {
     /** It needs all behind this sequence. */
     private final long passed;
 
+    private final long floor;
     private final long firstGivenUp;
 
     /** The first sequence of the page of pending messages that was read last, and their offsets. */
@@ -27,8 +28,9 @@ public final class ConsumerNeeds {
         this.reads = reads;
         this.stream = stream;
         id = consumer.id();
+        floor = consumer.position().floorStream();
         passed = consumer.config().ackPolicy() == AckPolicy.FLOW_CONTROL
-                ? consumer.position().floorStream()
+                ? floor
                 : consumer.position().deliveredStream();
         firstGivenUp = new GivenUpMessages(stream)
                 .between(reads, id, 0, Long.MAX_VALUE, 1).stream().findFirst().orElse(Long.MAX_VALUE);
@@ -40,6 +42,11 @@ public final class ConsumerNeeds {
                 || isPending(sequence)
                 || sequence >= firstGivenUp
                         && reads.get(CONSUMERS, ConsumerTables.givenUpKey(stream, id, sequence)) != null;
+    }
+
+    /** It needs nothing before. */
+    long first() {
+        return Math.min(floor + 1, firstGivenUp);
     }
 
     private boolean isPending(long sequence) {

@@ -69,10 +69,17 @@ public final class Doomed {
         }
         long[] spared = {0};
         if (lapsed != null) {
-            SubjectIndex.newest(reads, stream, totals, matches.subject(), matches.bounds(), from, sequence -> {
-                spared[0] = includes(name, sequence) ? 0 : sequence;
-                return spared[0] == 0 && !goesWithOlder(name, sequence);
-            });
+            SubjectIndex.newest(
+                    reads,
+                    stream,
+                    totals,
+                    matches.subject(),
+                    matches.bounds(),
+                    lapsed.nextBelow(name, from),
+                    sequence -> {
+                        spared[0] = includes(name, sequence) ? 0 : sequence;
+                        return spared[0] == 0 && !goesWithOlder(name, sequence);
+                    });
         }
         return spared[0];
     }

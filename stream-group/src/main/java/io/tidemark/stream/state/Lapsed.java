@@ -6,6 +6,7 @@ import io.tidemark.stream.model.FilterTree;
 import io.tidemark.stream.model.SubjectFilter;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,18 @@ final class Lapsed {
         return isTooOld(sequence) || isUnneeded(subject, sequence);
     }
 
+    /** The highest sequence below a lapsed message at which one of its subject may be spared. */
+    long nextBelow(String subject, long sequence) {
+        boolean isBelowAllNeeds = isUnswept(sequence)
+                && Stream.concat(consumers().all().stream(), consumers().filtered(subject).stream())
+                        .allMatch(needs -> needs.first() >= sequence);
+        return isBelowAllNeeds ? Objects.requireNonNull(unswept).first() - 1 : sequence - 1;
+    }
+
+    private boolean isUnswept(long sequence) {
+        return unswept != null && sequence >= unswept.first() && sequence <= unswept.last();
+    }
+
     private boolean isTooOld(long sequence) {
         if (cutoffNanos == 0) {
             return false;
@@ -67,9 +80,7 @@ final class Lapsed {
     }
 
     private boolean isUnneeded(String subject, long sequence) {
-        return unswept != null
-                && sequence >= unswept.first()
-                && sequence <= unswept.last()
+        return isUnswept(sequence)
                 && !isNeeded(sequence, consumers().all())
                 && !isNeeded(sequence, consumers().filtered(subject));
     }

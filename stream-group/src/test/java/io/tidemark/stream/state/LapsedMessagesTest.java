@@ -74,6 +74,21 @@ final class LapsedMessagesTest {
         assertSweepLeavesWhatIsVisible();
     }
 
+    @Test
+    void theLastOfASubjectIsFoundWithoutAWalkOverWhatNobodyNeeds() {
+        stream.configure("retention=interest");
+        stream.apply(stream.nextConsumer(Configs.consumer("goes", List.of())));
+        stream.apply(stream.nextConsumer(Configs.consumer("stays", List.of("b"))));
+        for (int block = 0; block < 200; block++) {
+            stream.publish(2, i -> i == 0 ? "b" : "c");
+        }
+        stream.apply(stream.nextRemoval("goes"));
+        StreamReader reader = StreamReader.forClients(stream.counted(), StreamHarness.STREAM, ReadBlocks.NONE, true);
+
+        assertThat(reader.last(SubjectFilter.of("c"))).isNull();
+        assertThat(stream.rows.take()).isLessThan(40);
+    }
+
     private void expire() {
         stream.configure("max_age=10", "allow_msg_ttl=true");
         put("a.1", "Nats-TTL: never");
