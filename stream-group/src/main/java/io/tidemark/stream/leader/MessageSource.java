@@ -141,6 +141,8 @@ final class MessageSource {
     void take() {
         long taken = ahead.first();
         ahead.removeFirst();
+        // Once the cursor is behind it, a removal no longer shows that the count is too high.
+        isCounted &= taken == cursor || !isRemovedAhead();
         cursor = taken + 1;
         roughLeft--;
         if (taken <= countedUpTo) {
@@ -155,7 +157,7 @@ final class MessageSource {
 
     /** How many matching messages are left to give. */
     long numPending(RunView view) {
-        if (!isCounted || blocks.removals().lastSince(knownRemovals) >= cursor) {
+        if (!isCounted || isRemovedAhead()) {
             StreamReader reader = view.reader();
             numPending = snapshot.countFrom(cursor) + reader.count(filter, Math.max(cursor, snapshotLast + 1));
             countedUpTo = Math.max(blocks.last(), reader.lastSequence());
@@ -163,6 +165,11 @@ final class MessageSource {
             roughLeft = numPending / ROUGH_SHARE;
         }
         return numPending;
+    }
+
+    /** Whether a message that was counted may have gone since. */
+    private boolean isRemovedAhead() {
+        return blocks.removals().lastSince(knownRemovals) >= cursor;
     }
 
     private void counted() {

@@ -376,4 +376,21 @@ final class StreamLeaderTest {
         assertThat(sent.get(31).token(6)).isEqualTo("32");
         assertThat(sent.get(30).token(8)).isEqualTo("1");
     }
+
+    /** Far from the end, deliveries tell an earlier count. */
+    @Test
+    void aMessageThatWasRemovedAheadIsNotCountedOnceItIsPassed() {
+        stream.consumer(pull("c").build());
+        stream.publish(Collections.nCopies(2000, "s.a").toArray(String[]::new));
+        stream.operate(new FrameOperation.Delete(3, FrameOperation.Erase.UNLINK));
+        stream.settle();
+        assertThat(stream.status("c").numPending()).isEqualTo(1999);
+        stream.operate(new FrameOperation.Delete(5, FrameOperation.Erase.UNLINK));
+        stream.settle();
+
+        stream.pull("c", "inbox", 10);
+        stream.settle();
+
+        assertThat(stream.status("c").numPending()).isEqualTo(1988);
+    }
 }
