@@ -51,7 +51,7 @@ final class Closing {
                     RaftLog log = division.getRaftLog();
                     DataBlockingQueue<?> tasks = (DataBlockingQueue<?>) read(read(log, "fileLogWorker"), "queue");
                     workers.add(new Worker(log::isOpened, tasks, thread));
-                } catch (ReflectiveOperationException | RuntimeException e) {
+                } catch (RuntimeException e) {
                     LOG.warn("closing takes a second longer group={}", group.id(), e);
                 }
             }
@@ -59,8 +59,8 @@ final class Closing {
     }
 
     /** Ratis tells nobody what its log has still to do. */
-    private static Object read(Object owner, String name) throws ReflectiveOperationException {
-        return PrivateFields.field(owner.getClass(), name).get(owner);
+    private static Object read(Object owner, String name) {
+        return PrivateFields.value(PrivateFields.field(owner.getClass(), name), owner);
     }
 
     /** Runs the action, and wakes up the logs' threads on another one. */

@@ -85,7 +85,7 @@ final class LogMemory {
         }
         try {
             return new Cached(LogCache.of(log));
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             isUnknown = true;
             LOG.warn("logs keep their entries in memory", e);
             return null;

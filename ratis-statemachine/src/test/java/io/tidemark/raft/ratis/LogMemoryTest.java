@@ -20,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 class LogMemoryTest {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
 
-    private static LogCache cache(TestNode node) throws ReflectiveOperationException {
+    private static LogCache cache(TestNode node) {
         return LogCache.of(
                 Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog());
     }
 
     /** What others still lack is read from the files then. */
     @Test
-    void aLogGoesOnWithoutWhatItLetGoOf(@TempDir Path directory) throws ReflectiveOperationException {
+    void aLogGoesOnWithoutWhatItLetGoOf(@TempDir Path directory) {
         Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
         List<TestNode> members = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {

@@ -17,15 +17,15 @@ public final class LogCache {
     private final SegmentedRaftLogCache segments;
     private final SegmentedRaftLogWorker worker;
 
-    private LogCache(SegmentedRaftLog log) throws ReflectiveOperationException {
+    private LogCache(SegmentedRaftLog log) {
         this.log = log;
         segments = log.getRaftLogCache();
         worker = (SegmentedRaftLogWorker)
-                PrivateFields.field(SegmentedRaftLog.class, "fileLogWorker").get(log);
+                PrivateFields.value(PrivateFields.field(SegmentedRaftLog.class, "fileLogWorker"), log);
     }
 
     /** Throws where this version of Ratis is built in another way. */
-    public static LogCache of(RaftLog log) throws ReflectiveOperationException {
+    public static LogCache of(RaftLog log) {
         return new LogCache((SegmentedRaftLog) log);
     }
 
