@@ -5,7 +5,6 @@ import io.tidemark.raft.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -21,14 +20,13 @@ import org.slf4j.LoggerFactory;
 final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    /** Until the others are asked again whether they have room. */
-    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private final GroupId id;
     private final String name;
     private final RatisHost host;
     private final StallWatch stall = new StallWatch();
-    private long askedAtNanos = System.nanoTime() - SEARCH_NANOS;
+
+    /** When the others are asked again whether they have room: one that agrees may still lose its election. */
+    private Retry search = new Retry();
 
     DiskWatch(GroupId id, String name, RatisHost host) {
         this.id = id;
@@ -40,7 +38,10 @@ final class DiskWatch {
     void look(Division division, long nowNanos) {
         long flushed = division.getRaftLog().getFlushIndex();
         boolean isBehind = flushed < division.getRaftLog().getNextIndex() - 1;
-        boolean isSearchDue = host.isDiskFull() && nowNanos - askedAtNanos >= SEARCH_NANOS;
+        if (!host.isDiskFull()) {
+            search = new Retry();
+        }
+        boolean isSearchDue = host.isDiskFull() && search.begin(nowNanos);
         List<StallWatch.Follower> followers = isBehind || isSearchDue ? followers(division) : List.of();
         StallWatch.Follower successor = stall.successor(flushed, followers, nowNanos);
         if (successor != null) {
@@ -52,9 +53,8 @@ final class DiskWatch {
                     successor.peer());
             letStand(division, List.of(successor));
         } else if (isSearchDue && !followers.isEmpty()) {
-            askedAtNanos = nowNanos;
             LOG.info("this node's disk is full, another one may lead group={} name={}", id, name);
-            letStand(division, followers);
+            letStand(division, StallWatch.foremostFirst(followers));
         }
     }
 

@@ -2,12 +2,12 @@ package io.tidemark.raft.ratis;
 
 import java.util.concurrent.TimeUnit;
 
-/** When a member that is down is opened again: soon, then after pauses that double while it keeps failing. */
+/** When something is tried again, such as opening a member that is down: soon, then after pauses that double while it keeps failing. */
 final class Retry {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A member that ran for that long has recovered: its next failure is another one. */
+    /** After that long without an attempt, the next failure is another one. */
     private static final long SOUND_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private long pauseNanos = PAUSE_MIN_NANOS;

@@ -29,9 +29,7 @@ final class StallWatch {
      */
     @Nullable
     Follower successor(long flushed, List<Follower> followers, long nowNanos) {
-        List<Follower> foremost = followers.stream()
-                .sorted(Comparator.comparingLong(Follower::matchIndex).reversed())
-                .toList();
+        List<Follower> foremost = foremostFirst(followers);
         int majority = (followers.size() + 1) / 2 + 1;
         boolean isBehind =
                 foremost.size() >= majority && foremost.get(majority - 1).matchIndex() > flushed;
@@ -46,5 +44,11 @@ final class StallWatch {
         }
         sinceNanos = nowNanos;
         return foremost.get(0);
+    }
+
+    static List<Follower> foremostFirst(List<Follower> followers) {
+        return followers.stream()
+                .sorted(Comparator.comparingLong(Follower::matchIndex).reversed())
+                .toList();
     }
 }

@@ -19,10 +19,14 @@ final class Await {
     private Await() {}
 
     static void until(BooleanSupplier condition, Supplier<?> state) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+        within(Duration.ofSeconds(DEADLINE_SECONDS), condition, state);
+    }
+
+    static void within(Duration time, BooleanSupplier condition, Supplier<?> state) {
+        long deadline = System.nanoTime() + time.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within " + DEADLINE_SECONDS + " s: " + state.get());
+                throw new AssertionError("not within " + time.toSeconds() + " s: " + state.get());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
         }

@@ -6,6 +6,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,24 @@ class StalledLeaderTest {
         first.freeBytes = 0;
 
         Await.until(() -> others.get(1).leads(GROUP), () -> "the one with room doesn't lead");
+    }
+
+    @Test
+    void aLeaderWithAFullDiskSoonAsksAgain(@TempDir Path directory) {
+        Map<PeerId, TestNode> known = new ConcurrentHashMap<>();
+        for (String name : List.of("a~00000001", "b~00000001", "c~00000001")) {
+            TestNode node = new TestNode(PeerId.parse(name), directory, known);
+            node.freeBytes = 0;
+            nodes.add(node.open());
+        }
+        nodes.forEach(node -> Await.until(node.host()::isDiskFull, () -> "not full"));
+        List<Peer> founders = nodes.stream().map(TestNode::peer).toList();
+        nodes.forEach(node -> node.start(GROUP, founders));
+        TestNode roomy = nodes.get((nodes.indexOf(awaitLeader(nodes)) + 1) % nodes.size());
+
+        roomy.freeBytes = Long.MAX_VALUE;
+
+        Await.within(Duration.ofSeconds(20), () -> roomy.leads(GROUP), () -> "the one with room doesn't lead");
     }
 
     private TestNode awaitLeader(List<TestNode> members) {
