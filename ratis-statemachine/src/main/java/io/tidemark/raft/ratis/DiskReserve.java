@@ -7,6 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,12 +76,13 @@ final class DiskReserve {
         }
     }
 
-    /** Written rather than only made long: a file without blocks reserves nothing. */
+    /** Written rather than only made long: a file without blocks reserves nothing, nor do zeros where files are compressed. */
     private void allocate() throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            ByteBuffer zeros = ByteBuffer.allocate(CHUNK_BYTES);
+            ByteBuffer noise = ByteBuffer.allocate(CHUNK_BYTES);
+            ThreadLocalRandom.current().nextBytes(noise.array());
             do {
-                channel.write(zeros.clear());
+                channel.write(noise.clear());
             } while (channel.size() < fileBytes);
         } catch (IOException e) {
             Files.deleteIfExists(file);

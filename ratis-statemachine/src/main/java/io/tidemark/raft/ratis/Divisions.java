@@ -51,11 +51,21 @@ final class Divisions {
      * Before each opening of the log: what is read from it counts as durable from then on.
      *
      * @param content all of it durable
-     * @return the members to start with; none where Ratis finds them in its files, or hears them from a leader
      */
-    List<Peer> examine(GroupId id, Reads content) throws IOException {
+    Examined examine(GroupId id, Reads content) throws IOException {
         Applied applied = Applied.read(content);
-        examineLog(id, applied);
+        long held = Math.max(applied.index(), examineLog(id, applied));
+        return new Examined(members(id, content, applied), new LogEnd(files.reached(id), held));
+    }
+
+    /**
+     * What a log is opened with.
+     *
+     * @param members to start with; none where Ratis finds them in its files, or hears them from a leader
+     */
+    record Examined(List<Peer> members, LogEnd end) {}
+
+    private List<Peer> members(GroupId id, Reads content, Applied applied) throws IOException {
         Optional<List<Peer>> founders = applied.index() < 0 ? files.founders(id) : Optional.empty();
         if (founders.isPresent()) {
             return founders.get();
@@ -69,10 +79,12 @@ final class Divisions {
                 .orElseThrow(() -> new DamagedGroupException("group " + id + ": the record of its members is lost")));
     }
 
-    private void examineLog(GroupId id, Applied applied) throws IOException {
+    /** Returns the last index; -1 for an empty log. */
+    private long examineLog(GroupId id, Applied applied) throws IOException {
         boolean distrusted = files.isLogDistrusted(id);
+        long lastIndex;
         try {
-            new LogDoctor(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
+            lastIndex = new LogDoctor(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
         } catch (IOException e) {
             files.distrustLog(id); // After a sync that has failed, the next one succeeds and writes nothing.
             files.keepDistrust(id);
@@ -81,12 +93,14 @@ final class Divisions {
         if (distrusted) {
             files.trustLog(id);
         }
+        return lastIndex;
     }
 
     /** Ratis reads the log and the content now. */
-    void open(RatisGroup<?, ?, ?> group, List<Peer> members) throws IOException {
+    void open(RatisGroup<?, ?, ?> group, Examined log) throws IOException {
         files.unlock(group.id());
-        calls.add(group.id(), group.machine(), members);
+        group.watchLog(new SegmentNames(files.log(group.id()), disk, () -> calls.division(group.id())), log.end());
+        calls.add(group.id(), group.machine(), log.members());
         shrinkBuffer(group);
         reachable.add(group.id());
         if (group.isOnlyVoter()) {

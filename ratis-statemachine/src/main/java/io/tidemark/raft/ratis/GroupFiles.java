@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * groups/ID/current/     Ratis' log, raft-meta (term and vote) and raft-meta.conf
  * groups/ID/staged       there where the member joined a running group: the note doesn't say who its members are
+ * groups/ID/reached      an entry that the log has held: see {@link LogEnd}
  * groups/ID/distrusted   there after the log has failed: what can be read of it may not be on the disk
  * groups/ID/damaged      there where the content can't be read, with the reason: the member doesn't start any more
  * notes/ID               the members that the group was formed with, empty for a member that joined; written once, kept
@@ -61,7 +62,11 @@ final class GroupFiles {
             for (Path part : List.of(groups, notes, votes, scan)) {
                 Files.createDirectories(part);
             }
-            DurableFiles.sync(directory);
+            // A process that was killed may have left names that are seen, and aren't durable: the node's identity,
+            // too.
+            for (Path part : List.of(groups, notes, votes, directory, directory.resolve(".."))) {
+                DurableFiles.sync(part);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -78,6 +83,10 @@ final class GroupFiles {
     /** Ratis' files of a group. */
     Path log(GroupId id) {
         return groups.resolve(id.toString()).resolve("current");
+    }
+
+    Path reached(GroupId id) {
+        return groups.resolve(id.toString()).resolve("reached");
     }
 
     /**

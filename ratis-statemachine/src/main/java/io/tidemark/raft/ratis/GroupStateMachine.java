@@ -59,6 +59,9 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
 
         void failed(Throwable cause);
 
+        /** On the log's thread, before entries count as durable; may wait for the disk. */
+        void flushing() throws IOException;
+
         CompletableFuture<TermIndex> install(RoleInfoProto role, TermIndex firstInLog);
 
         /** Ratis has taken notice of the installed content. */
@@ -156,6 +159,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             if (known != null) {
                 known.flushing();
             }
+            events.flushing();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -2,7 +2,6 @@ package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.DamagedGroupException;
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.Peer;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Store;
 import java.io.IOException;
@@ -72,9 +71,9 @@ final class Healing {
     }
 
     /** Opens the member's division. */
-    void open(RatisGroup<?, ?, ?> group, List<Peer> members) throws IOException {
+    void open(RatisGroup<?, ?, ?> group, Divisions.Examined log) throws IOException {
         try {
-            divisions.open(group, members);
+            divisions.open(group, log);
         } catch (IOException | RuntimeException e) {
             if (CorruptException.isCauseOf(e)) {
                 throw unreadable(group.id(), e);
@@ -122,10 +121,10 @@ final class Healing {
         LOG.info("division is opened again group={} name={}", group.id(), group.name());
         divisions.close(group);
         store.flush();
-        List<Peer> members;
+        Divisions.Examined log;
         try {
             files.prepare(group.id(), List.of());
-            members = divisions.examine(group.id(), group.store());
+            log = divisions.examine(group.id(), group.store());
         } catch (DamagedGroupException e) {
             throw damaged(group.id(), group.name(), e);
         } catch (CorruptException e) {
@@ -133,7 +132,7 @@ final class Healing {
         }
         group.renew();
         try {
-            open(group, members);
+            open(group, log);
         } catch (IOException | RuntimeException | Error e) {
             group.failed(e); // A division that was opened by half looks like one that is starting.
             throw e;

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,34 +59,45 @@ final class LogDoctor {
      * Repairs what may be repaired, and makes durable what is left.
      *
      * @param distrusted whether a write or a sync of this log has failed since it was opened last
+     * @return the index of the last entry; -1 where there is none
      */
-    void examine(boolean distrusted) throws IOException {
+    long examine(boolean distrusted) throws IOException {
         RaftMeta meta = RaftMeta.read(current);
         // Each round either finds the log sound or makes it shorter.
         for (boolean sound = false; !sound; ) {
             sound = examineOnce(SegmentFile.list(current));
         }
-        long lastTerm = lastTerm();
+        Optional<Found> last = lastEntry();
+        long lastTerm = last.map(Found::term).orElse(0L);
         if (lastTerm > meta.term()) {
             LOG.warn("term raised to that of the last entry log={} from={} to={}", current, meta.term(), lastTerm);
             new RaftMeta(lastTerm, "").write(current);
         }
         makeDurable(distrusted);
+        return last.map(Found::index).orElse(-1L);
     }
 
     private void makeDurable(boolean distrusted) throws IOException {
         for (SegmentFile segment : SegmentFile.list(current)) {
             // The store holds what the segments before that one do.
             if (distrusted && (segment.isOpen() || segment.end() > appliedIndex)) {
-                Path draft = current.resolve("rewritten.tmp");
-                segment.copyTo(draft);
-                disk.sync(draft);
-                Files.move(draft, segment.path(), StandardCopyOption.ATOMIC_MOVE);
+                writeAgain(segment);
             } else {
                 disk.sync(segment.path());
             }
         }
         disk.sync(current);
+    }
+
+    private void writeAgain(SegmentFile segment) throws IOException {
+        Path draft = current.resolve("rewritten.tmp");
+        try {
+            segment.copyTo(draft);
+            disk.sync(draft);
+            Files.move(draft, segment.path(), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft); // On a full disk, half a copy would keep the room that others need.
+        }
     }
 
     private boolean examineOnce(List<SegmentFile> segments) throws IOException {
@@ -224,12 +236,12 @@ final class LogDoctor {
         DurableFiles.sync(current);
     }
 
-    private long lastTerm() throws IOException {
+    private Optional<Found> lastEntry() throws IOException {
         List<SegmentFile> segments = SegmentFile.list(current);
         List<Found> entries = new ArrayList<>();
         for (int i = segments.size() - 1; i >= 0 && entries.isEmpty(); i--) {
             segments.get(i).read(entries);
         }
-        return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).term();
+        return entries.isEmpty() ? Optional.empty() : Optional.of(entries.get(entries.size() - 1));
     }
 }

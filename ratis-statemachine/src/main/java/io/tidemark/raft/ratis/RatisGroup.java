@@ -74,6 +74,8 @@ final class RatisGroup<C extends Command, R, E>
     private volatile long leaderSinceNanos;
     private volatile @Nullable RangeFetch fetch;
     private volatile @Nullable Voters latestVoters;
+    private volatile @Nullable SegmentNames segmentNames;
+    private volatile @Nullable LogEnd logEnd;
 
     /** A voter by a committed configuration, which Ratis never let begin. */
     private volatile boolean heldBack;
@@ -397,6 +399,31 @@ final class RatisGroup<C extends Command, R, E>
                 }
                 pump();
             });
+        }
+    }
+
+    /** Before each opening of the log. */
+    void watchLog(SegmentNames names, LogEnd end) {
+        segmentNames = names;
+        logEnd = end;
+    }
+
+    @Override
+    public void flushing() throws IOException {
+        Objects.requireNonNull(segmentNames).keep();
+    }
+
+    /** Whether the log was shorter when it was opened than it had been. */
+    boolean hasLostLogEnd() {
+        LogEnd end = logEnd;
+        return end != null && end.isLost();
+    }
+
+    /** May wait for the disk. */
+    void noteLogEnd() {
+        LogEnd end = logEnd;
+        if (end != null) {
+            end.note(machine.applied().index(), hasCaughtUp());
         }
     }
 

@@ -60,7 +60,7 @@ public final class RatisHost implements GroupHost {
     private static final long DISK_WATCH_MILLIS = 250;
 
     /** A snapshot of a running node is recognised as an older copy if the node ran so long behind it. */
-    private static final long PROGRESS_SECONDS = 30;
+    private static final long PROGRESS_SECONDS = 5;
 
     /** Under way at once, of all groups; more of them only wait for a processor. */
     private static final int ENTRIES_PER_PROCESSOR = 2;
@@ -247,7 +247,7 @@ public final class RatisHost implements GroupHost {
         stopNow(id);
         healing.forget(id);
         RatisGroup<C, R, E> group;
-        List<Peer> members;
+        Divisions.Examined log;
         boolean fresh = !files.holds(id);
         if (fresh
                 && !spec.founders().isEmpty()
@@ -267,7 +267,7 @@ public final class RatisHost implements GroupHost {
                 files.noteDamage(id, damage); // The next start finds a log: the one that this one has made.
                 throw new DamagedGroupException(damage);
             }
-            members = divisions.examine(id, range);
+            log = divisions.examine(id, range);
             group = new RatisGroup<>(spec, this, range);
         } catch (DamagedGroupException e) {
             throw healing.damaged(id, spec.name(), e);
@@ -276,14 +276,14 @@ public final class RatisHost implements GroupHost {
         }
         groups.put(id, group);
         try {
-            healing.open(group, members);
+            healing.open(group, log);
         } catch (IOException | RuntimeException | Error e) {
             groups.remove(id, group);
             group.stop();
             throw e;
         }
         if (fresh) {
-            FirstElection.prepare(self(), calls, slow, id, members);
+            FirstElection.prepare(self(), calls, slow, id, log.members());
         }
         return group;
     }
@@ -432,7 +432,7 @@ public final class RatisHost implements GroupHost {
             LOG.warn("can't keep a reserve on the disk cause={}", e.toString());
         }
         healing.look();
-        votes.noteCaughtUp();
+        votes.noteProgress();
         if (storeWatch.isLost(System.nanoTime())) {
             storeLost.complete(null);
         }
@@ -487,7 +487,7 @@ public final class RatisHost implements GroupHost {
         }
         tasks.close();
         upkeep.shutdownNow();
-        votes.noteCaughtUp();
+        votes.noteProgress();
         groups.values().forEach(RatisGroup::stop);
         try {
             new Closing(calls, groups.values()).run(slow, server::close);

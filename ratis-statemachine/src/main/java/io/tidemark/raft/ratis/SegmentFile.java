@@ -2,13 +2,13 @@ package io.tidemark.raft.ratis;
 
 import com.google.protobuf.CodedInputStream;
 import io.tidemark.raft.ratis.proto.EntryHeader;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -76,7 +76,7 @@ record SegmentFile(Path path, long start, long end) {
 
     /** Adds the entries up to the first bad byte; true where there is none. */
     boolean read(List<Found> into) throws IOException {
-        byte[] file = Files.readAllBytes(path);
+        byte[] file = content();
         int length = Math.min(file.length, HEADER.length);
         if (!Arrays.equals(file, 0, length, HEADER, 0, length)) {
             return isOpen() && isZero(file, 0);
@@ -92,7 +92,7 @@ record SegmentFile(Path path, long start, long end) {
 
     /** Adds the valid entries from an index on, wherever they stand in the file. */
     void search(long fromIndex, List<Found> into) throws IOException {
-        byte[] file = Files.readAllBytes(path);
+        byte[] file = content();
         for (int offset = HEADER.length; offset < file.length; ) {
             Found entry = entryAt(file, offset);
             if (entry == null) {
@@ -108,23 +108,23 @@ record SegmentFile(Path path, long start, long end) {
 
     /** Writes a segment that begins with the entry at an offset, synced. */
     void copyFrom(int offset, Path target) throws IOException {
-        byte[] file = Files.readAllBytes(path);
-        try (FileChannel channel = FileChannel.open(
-                target, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            writeFully(channel, ByteBuffer.wrap(HEADER));
-            writeFully(channel, ByteBuffer.wrap(file, offset, file.length - offset));
-            channel.force(true);
+        byte[] file = content();
+        try (FileOutputStream out = new FileOutputStream(target.toFile())) {
+            out.write(HEADER);
+            out.write(file, offset, file.length - offset);
+            out.getFD().sync();
         }
     }
 
     /** Writes all of it anew, without a sync. */
     void copyTo(Path target) throws IOException {
-        Files.write(target, Files.readAllBytes(path));
+        Files.write(target, content());
     }
 
-    private static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
+    /** Not through a channel: for that, each thread that has read a segment would keep direct memory of its size. */
+    private byte[] content() throws IOException {
+        try (FileInputStream in = new FileInputStream(path.toFile())) {
+            return in.readAllBytes();
         }
     }
 

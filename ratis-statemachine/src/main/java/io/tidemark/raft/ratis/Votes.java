@@ -25,8 +25,8 @@ record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk di
     @Override
     public void checkMayVote(GroupId id) throws IOException {
         RatisGroup<?, ?, ?> group = groups.get(id);
-        if (runs.mayLack(id) && group != null && !group.hasCaughtUp()) {
-            throw new IOException("an older copy of a directory has no vote before it has caught up");
+        if (group != null && (runs.mayLack(id) || group.hasLostLogEnd()) && !group.hasCaughtUp()) {
+            throw new IOException("a member that lacks what it has acknowledged has no vote before it has caught up");
         }
     }
 
@@ -36,9 +36,10 @@ record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk di
         return group != null && group.voters().stream().allMatch(voters -> !voters.isEmpty() && voters.size() <= 2);
     }
 
-    /** On an older copy, notes the members that have caught up: they keep their votes over a restart. */
-    void noteCaughtUp() {
+    /** Notes how far the members have come, and on an older copy those that have caught up: both count at the next start. */
+    void noteProgress() {
         groups.forEach((id, group) -> {
+            group.noteLogEnd();
             if (runs.mayLack(id) && group.hasCaughtUp()) {
                 runs.caughtUp(id);
             }

@@ -8,12 +8,16 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
+import io.tidemark.raft.UnavailableException;
+import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +25,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.segmented.LogCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -259,5 +265,108 @@ class DamagedFilesTest {
         Await.until(() -> copy.host().hasCaughtUp(GROUP), copy.group(GROUP)::status);
         leader().close();
         assertThat(put()).isGreaterThan(1);
+    }
+
+    /** The witness lacks the last entry, which only the leader and the shortened log held. */
+    @Test
+    void aLogThatHasLostItsEndHasNoVoteUntilItHasCaughtUp() throws IOException {
+        List<TestNode> all = three();
+        all.get(2).close();
+        TestNode witness = all.get(2);
+        TestNode whole = all.get(0);
+        TestNode shortened = all.get(1);
+        long count = put();
+        awaitCount(whole, count);
+        awaitCount(shortened, count);
+        all.forEach(TestNode::close);
+        shortened.store().crash();
+        cutLastEntry(shortened);
+
+        List.of(shortened, witness).forEach(node -> node.open().start(GROUP, List.of()));
+        Await.never(Duration.ofMillis(1500), () -> shortened.leads(GROUP) || witness.leads(GROUP), () -> "elected");
+
+        whole.open().start(GROUP, List.of());
+        Await.until(() -> shortened.host().hasCaughtUp(GROUP), shortened.group(GROUP)::status);
+        whole.close();
+        assertThat(put()).isGreaterThan(count);
+    }
+
+    @Test
+    void theOnlyCopyGoesOnWithoutItsEndAndIsNotSuspectedAgain() throws IOException {
+        TestNode node = alone();
+        put();
+        put();
+        node.close();
+        node.store().crash();
+        cutLastEntry(node);
+        cutLastEntry(node);
+
+        RatisGroup<?, ?, ?> group = (RatisGroup<?, ?, ?>) node.open().start(GROUP, List.of());
+        leader();
+        node.close();
+
+        assertThat(group.hasLostLogEnd()).isFalse();
+        assertThat(new LogEnd(
+                                log(node).resolveSibling("reached"),
+                                group.status().appliedIndex())
+                        .isLost())
+                .isFalse();
+    }
+
+    private static void cutLastEntry(TestNode node) throws IOException {
+        List<SegmentFile.Found> entries = new ArrayList<>();
+        for (SegmentFile segment : SegmentFile.list(log(node))) {
+            segment.read(entries);
+        }
+        SegmentFile.Found last = entries.get(entries.size() - 1);
+        Path file = last.segment().path();
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), last.offset()));
+    }
+
+    @Test
+    void nothingInANewSegmentIsAcknowledgedBeforeItsNameIsDurable() {
+        TestNode node = alone();
+        List<Path> synced = new CopyOnWriteArrayList<>();
+        node.disk = synced::add;
+        put();
+        assertThat(synced).as("in a segment that is known").isEmpty();
+        Await.result(node.group(GROUP).propose(new Register.Put(Bytes.wrap(new byte[100_000]))));
+
+        LogCache.of(Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog())
+                .release();
+        put();
+
+        assertThat(synced).hasSize(2).endsWith(log(node));
+        assertThat(synced.get(0).getFileName().toString()).startsWith("log_0-");
+    }
+
+    @Test
+    void aMemberFailsWhereTheNameOfANewSegmentCannotBeSynced() {
+        TestNode node = alone();
+        Await.result(node.group(GROUP).propose(new Register.Put(Bytes.wrap(new byte[100_000]))));
+        node.disk = path -> {
+            throw new IOException("planned");
+        };
+        LogCache.of(Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog())
+                .release();
+
+        assertThatThrownBy(() -> Await.result(node.group(GROUP).propose(Register.Put.of("m"))))
+                .isInstanceOf(UnavailableException.class);
+
+        assertThat(node.host().hasFailed(GROUP)).isTrue();
+        node.disk = Disk.REAL;
+        assertThat(put()).isGreaterThan(2);
+    }
+
+    @Test
+    void manySmallEntriesAreFlushedAlthoughTheyAreNeitherOldNorMuch() {
+        TestNode node = alone();
+        GroupStateMachine<?, ?, ?> machine = ((RatisGroup<?, ?, ?>) node.group(GROUP)).machine();
+        node.host().flush();
+        long flushed = machine.durable().index();
+
+        machine.notifyTermIndexUpdated(machine.applied().term(), flushed + 20_001);
+
+        Await.within(Duration.ofSeconds(30), () -> machine.durable().index() > flushed, machine::durable);
     }
 }

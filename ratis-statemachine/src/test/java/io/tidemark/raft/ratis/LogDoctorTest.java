@@ -12,9 +12,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -350,5 +353,31 @@ class LogDoctorTest {
         examine(15);
 
         assertThat(indexes()).isEmpty();
+    }
+
+    @Test
+    void readingALogLeavesNoDirectMemoryWithItsThread() throws IOException {
+        Files.write(open(0, 3), new byte[64 << 20], StandardOpenOption.APPEND);
+        BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .findFirst()
+                .orElseThrow();
+        long before = direct.getMemoryUsed();
+
+        assertThat(new LogDoctor(log, -1, NUMBER, path -> {}).examine(false)).isEqualTo(3);
+
+        assertThat(direct.getMemoryUsed() - before).isLessThan(48 << 20);
+    }
+
+    @Test
+    void aCopyThatFailsLeavesItsRoomToOthers() throws IOException {
+        open(0, 3);
+        LogDoctor doctor = new LogDoctor(log, -1, NUMBER, path -> {
+            throw new IOException("planned");
+        });
+
+        assertThatThrownBy(() -> doctor.examine(true)).hasMessage("planned");
+
+        assertThat(log.resolve("rewritten.tmp")).doesNotExist();
     }
 }
