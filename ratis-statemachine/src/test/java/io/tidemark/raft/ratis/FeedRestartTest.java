@@ -6,14 +6,19 @@ import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
+import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.ratis.server.impl.PrivateFields;
 import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
@@ -34,16 +39,41 @@ class FeedRestartTest {
             second.start(GROUP, founders);
             first.start(GROUP, founders);
             put(first, second);
-            Object role = call(Objects.requireNonNull(first.host().calls().division(GROUP)), "getRole");
-            LogAppender feed = (LogAppender) ((Stream<?>) call(call(role, "getLeaderStateNonNull"), "getLogAppenders"))
-                    .findFirst()
-                    .orElseThrow();
+            LogAppender feed = feed(Objects.requireNonNull(first.host().calls().division(GROUP)));
 
             call(feed, "startAgain");
 
             put(first, second);
             assertThat(feed.isRunning()).isTrue();
         }
+    }
+
+    /** A member's term rises a moment before its feeds are stopped. */
+    @Test
+    void aDeposedLeaderSendsNoEntriesUnderItsSuccessorsTerm(@TempDir Path directory)
+            throws ReflectiveOperationException, IOException {
+        Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
+        try (TestNode first = new TestNode(PeerId.parse("a~00000001"), directory, nodes).open();
+                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Peer away = new Peer(PeerId.parse("b~00000002"), "127.0.0.1:" + silent.getLocalPort(), Peer.Kind.LISTENER);
+            Group<Register.Put, Long> group = first.start(GROUP, List.of(first.peer(), away));
+            Await.available(() -> Await.result(group.propose(Register.Put.of("m"))), group::status);
+            Object division = Objects.requireNonNull(first.host().calls().division(GROUP));
+            LogAppender feed = feed(division);
+            assertThat(call(feed, "nextEntries")).isNotNull();
+
+            Object state = call(division, "getState");
+            ((AtomicLong) PrivateFields.value(PrivateFields.field(state.getClass(), "currentTerm"), state))
+                    .incrementAndGet();
+
+            assertThat(call(feed, "nextEntries")).isNull();
+        }
+    }
+
+    private static LogAppender feed(Object division) throws ReflectiveOperationException {
+        Object leader = call(call(division, "getRole"), "getLeaderStateNonNull");
+        return (LogAppender)
+                ((Stream<?>) call(leader, "getLogAppenders")).findFirst().orElseThrow();
     }
 
     private static void put(TestNode leader, TestNode other) {
