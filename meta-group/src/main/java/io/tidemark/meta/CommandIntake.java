@@ -56,6 +56,8 @@ final class CommandIntake {
     /** The groups of new streams that are on their way into the image. */
     private final AtomicInteger comingGroups = new AtomicInteger();
 
+    private final ComingBytes comingBytes = new ComingBytes();
+
     CommandIntake(
             Supplier<PeerId> self,
             MetaLink link,
@@ -93,15 +95,42 @@ final class CommandIntake {
 
     private CompletableFuture<MetaResponse> complete(
             Group<MetaCommand, MetaReply> member, MetaCommand command, String asker) {
+        long bytes = configOf(command.unwrapped()).map(Reservations::reserved).orElse(0L);
+        if (bytes == 0) {
+            return complete(member, command, asker, 0);
+        }
+        long coming = comingBytes.add(bytes); // before the image, which may show them by now
+        CompletableFuture<MetaResponse> answer = CompletableFuture.completedFuture(coming)
+                .thenCompose(others -> complete(member, command, asker, others));
+        answer.whenCompleteAsync((response, failure) -> comingBytes.remove(bytes), imageThread);
+        return answer;
+    }
+
+    /** Of a command that may reserve room. */
+    private Optional<StreamConfig> configOf(MetaCommand command) {
+        if (command instanceof MetaCommand.CreateStream create) {
+            return Optional.of(create.config());
+        }
+        if (command instanceof MetaCommand.UpdateStream update) {
+            return Optional.of(update.config());
+        }
+        return command instanceof MetaCommand.PlaceStream place
+                ? Optional.ofNullable(place.config()).or(() -> find(place.id()).map(StreamAssignment::config))
+                : Optional.empty();
+    }
+
+    /** @param reserving what commands before this one may reserve */
+    private CompletableFuture<MetaResponse> complete(
+            Group<MetaCommand, MetaReply> member, MetaCommand command, String asker, long reserving) {
         if (command.unwrapped() instanceof MetaCommand.UpdateStream update && !hasRoomFor(update)) {
             return now(new MetaResponse.Replied(
                     new MetaReply.Refused(StoreLimits.exceeded(update.config().storage()))));
         }
         if (command.unwrapped() instanceof MetaCommand.UpdateStream update) {
-            return updated(member, command, update);
+            return updated(member, command, update, reserving);
         }
         if (command.unwrapped() instanceof MetaCommand.PlaceStream place) {
-            return placed(member, command, place);
+            return placed(member, command, place, reserving);
         }
         if (command.unwrapped() instanceof MetaCommand.PutNode put) {
             return takenIn(member, put.node()).map(CommandIntake::now).orElseGet(() -> proposed(member, command));
@@ -110,11 +139,15 @@ final class CommandIntake {
                 || !create.peers().isEmpty()) {
             return proposed(member, command);
         }
-        return created(member, command, create, asker);
+        return created(member, command, create, asker, reserving);
     }
 
     private CompletableFuture<MetaResponse> created(
-            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.CreateStream create, String asker) {
+            Group<MetaCommand, MetaReply> member,
+            MetaCommand command,
+            MetaCommand.CreateStream create,
+            String asker,
+            long reserving) {
         int coming = comingGroups.get(); // before the image, which may show them by now
         if (!image().nodes().containsKey(self.get().node())) {
             return CompletableFuture.failedFuture(new UnavailableException(
@@ -133,13 +166,24 @@ final class CommandIntake {
         }
         GroupId joins = SharedGroups.choose(image(), live(), heeded(create.config()), peers.get(), policy)
                 .orElse(null);
-        boolean needsGroup = joins == null
-                && image().stream(create.account(), create.config().name()).isEmpty();
+        boolean isNew = image().stream(create.account(), create.config().name()).isEmpty();
+        List<PeerId> carriers = joins == null
+                ? peers.get()
+                : image().streams().in(joins).stream()
+                        .findFirst()
+                        .map(StreamAssignment::peers)
+                        .orElse(List.of());
+        if (isNew && !haveRoom(carriers, create.config(), reserving)) {
+            return stillReserving();
+        }
+        boolean needsGroup = joins == null && isNew;
         if (needsGroup && coming > 0 && !SharedGroups.haveSpare(image(), peers.get(), coming, policy)) {
             return CompletableFuture.failedFuture(new UnavailableException(
                     Reason.NOT_HOSTED, "the groups that the stream may share are being made", self.get()));
         }
-        Optional<Rejected> full = needsGroup ? refuseLoad(peers.get(), peers.get(), 1) : Optional.empty();
+        Optional<Rejected> full = needsGroup
+                ? refuseLoad(peers.get(), peers.get(), 1).or(() -> refuseShare(peers.get(), create.account()))
+                : Optional.empty();
         if (full.isPresent()) {
             return refusal(full.get());
         }
@@ -161,9 +205,17 @@ final class CommandIntake {
     }
 
     private CompletableFuture<MetaResponse> updated(
-            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.UpdateStream update) {
+            Group<MetaCommand, MetaReply> member,
+            MetaCommand command,
+            MetaCommand.UpdateStream update,
+            long reserving) {
         StreamConfig next = update.config();
         StreamConfig before = find(update.id()).map(StreamAssignment::config).orElse(next);
+        List<PeerId> peers = find(update.id()).map(StreamAssignment::peers).orElse(List.of());
+        long more = Reservations.reserved(next) - Reservations.reserved(before);
+        if (!Reservations.haveRoom(image(), peers, next.storage(), more, reserving)) {
+            return stillReserving();
+        }
         boolean scales = next.replicas() != before.replicas();
         StreamPlacement placement = heeded(next).placement();
         boolean relocates = !placement.equals(before.placement()) && !placement.equals(StreamPlacement.ANYWHERE);
@@ -174,11 +226,11 @@ final class CommandIntake {
             return proposed(member, command);
         }
         Move.Wish wish = new Move.Wish(scales ? Move.Cause.SCALE : Move.Cause.RELOCATION, "");
-        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, wish));
+        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, wish), reserving);
     }
 
     private CompletableFuture<MetaResponse> placed(
-            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.PlaceStream place) {
+            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.PlaceStream place, long reserving) {
         StreamAssignment stream = find(place.id()).orElse(null);
         if (stream == null) {
             return refusal(JetStreamApiError.STREAM_NOT_FOUND.rejected());
@@ -209,10 +261,14 @@ final class CommandIntake {
                 && !Set.copyOf(peers).equals(Set.copyOf(stream.peers()));
         List<PeerId> newcomers =
                 peers.stream().filter(peer -> !stream.peers().contains(peer)).toList();
-        Optional<Rejected> full =
-                refuseLoad(needsGroup ? peers : newcomers, newcomers, Placement.moving(image(), stream, wish));
+        Optional<Rejected> full = refuseLoad(
+                        needsGroup ? peers : newcomers, newcomers, Placement.moving(image(), stream, wish))
+                .or(() -> needsGroup ? refuseShare(peers, stream.account()) : Optional.empty());
         if (full.isPresent()) {
             return refusal(full.get());
+        }
+        if (!haveRoom(newcomers, config, reserving)) {
+            return stillReserving();
         }
         MetaCommand complete = new MetaCommand.PlaceStream(
                 place.id(), place.config(), peers, stream.replicas().revision(), wish, apart);
@@ -224,6 +280,19 @@ final class CommandIntake {
     private Optional<Rejected> refuseLoad(List<PeerId> gettingGroup, List<PeerId> gettingStreams, int streams) {
         NodeLoads loads = new NodeLoads(image());
         return loads.refuseStreams(gettingStreams, streams).or(() -> loads.refuseGroup(gettingGroup));
+    }
+
+    private Optional<Rejected> refuseShare(List<PeerId> gettingGroup, String account) {
+        return new NodeLoads(image()).refuseShare(gettingGroup, account);
+    }
+
+    private boolean haveRoom(List<PeerId> peers, StreamConfig config, long reserving) {
+        return Reservations.haveRoom(image(), peers, config.storage(), Reservations.reserved(config), reserving);
+    }
+
+    private CompletableFuture<MetaResponse> stillReserving() {
+        return CompletableFuture.failedFuture(new UnavailableException(
+                Reason.NOT_HOSTED, "other streams may be taking the room that this one asks for", self.get()));
     }
 
     private static boolean isDone(Group<MetaCommand, MetaReply> member, MetaCommand.Once command) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.model.StoreLimits;
+import io.tidemark.stream.model.StreamConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,16 +44,43 @@ class CapacityTest {
         try (SingleNode node = new SingleNode(directory, new MemoryStore(), 1)) {
             node.joinedCluster().get(1, TimeUnit.MINUTES);
 
-            CompletableFuture.allOf(IntStream.range(0, 60)
-                            .mapToObj(i -> node.meta()
-                                    .client()
-                                    .createStream(Samples.ACCOUNT, Samples.stream("S" + i, "s" + i), -1))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .get(1, TimeUnit.MINUTES);
+            awaitAll(IntStream.range(0, 60)
+                    .mapToObj(i ->
+                            node.meta().client().createStream(Samples.ACCOUNT, Samples.stream("S" + i, "s" + i), -1)));
 
             assertThat(node.meta().image().streams()).hasSize(60);
             assertThat(node.meta().image().streams().groups()).hasSize(16);
         }
+    }
+
+    @Test
+    void streamsThatAreCreatedOrEnlargedAtOnceReserveNoMoreThanTheNodeHas(@TempDir Path directory) throws Exception {
+        try (SingleNode node = new SingleNode(directory, new MemoryStore(), 1, new StoreLimits(0, 350))) {
+            node.joinedCluster().get(1, TimeUnit.MINUTES);
+            MetaClient client = node.meta().client();
+
+            awaitAll(IntStream.range(0, 10).mapToObj(i -> client.createStream(Samples.ACCOUNT, of("S" + i, 100), -1)));
+            assertThat(reserved(node)).containsExactly(100L, 100L, 100L);
+
+            awaitAll(node.meta().image().streams().values().stream()
+                    .map(stream -> client.updateStream(
+                            Samples.ACCOUNT, of(stream.config().name(), 140))));
+            assertThat(reserved(node)).containsExactlyInAnyOrder(100L, 100L, 140L);
+        }
+    }
+
+    private static StreamConfig of(String name, long maxBytes) {
+        return Samples.limited(Samples.stream(name, name), StreamConfig.Storage.FILE, maxBytes);
+    }
+
+    private static void awaitAll(Stream<CompletableFuture<MetaReply>> replies) throws Exception {
+        CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)).get(1, TimeUnit.MINUTES);
+    }
+
+    private static List<Long> reserved(SingleNode node) {
+        return node.meta().image().streams().values().stream()
+                .map(stream -> stream.config().limits().maxBytes())
+                .toList();
     }
 
     private static MetaReply create(SingleNode node, String name) throws Exception {

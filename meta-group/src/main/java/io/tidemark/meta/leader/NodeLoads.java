@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /** What the nodes carry, held against their {@link Capacity}. */
 public final class NodeLoads {
+    /** One in so many of a node's groups is kept from an account that has most of them. */
+    private static final int KEPT_FOR_OTHERS = 16;
+
     private final MetaImage image;
     private final Map<PeerId, Integer> groups = new HashMap<>();
     private final Map<PeerId, Integer> streams = new HashMap<>();
@@ -36,6 +39,26 @@ public final class NodeLoads {
                 .findFirst()
                 .map(peer -> refusal("the stream needs a Raft group of its own and node " + peer.node()
                         + " is at its limit of " + capacity(peer).groups()));
+    }
+
+    /** Why the account gets no further group on these peers; empty where it does. A group counts for its first stream's. */
+    public Optional<Rejected> refuseShare(List<PeerId> peers, String account) {
+        return peers.stream()
+                .filter(peer -> {
+                    int limit = capacity(peer).groups();
+                    return groups(peer) >= limit - limit / KEPT_FOR_OTHERS && groupsOf(account, peer) > limit / 2;
+                })
+                .findFirst()
+                .map(peer -> refusal("the stream needs a Raft group of its own and node " + peer.node()
+                        + " keeps the last of its " + capacity(peer).groups() + " for other accounts"));
+    }
+
+    private long groupsOf(String account, PeerId peer) {
+        return image.streams().groups().stream()
+                .map(group -> group.iterator().next())
+                .filter(first ->
+                        first.account().equals(account) && first.peers().contains(peer))
+                .count();
     }
 
     /** Why these peers can't carry so many more streams; empty where they can. */

@@ -6,6 +6,7 @@ import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamConfig.Storage;
+import java.util.List;
 
 /**
  * What streams reserve on the nodes that carry them: each its {@code max_bytes}, on each node. The leader looks before it
@@ -22,11 +23,15 @@ public final class Reservations {
 
     /** Whether the nodes that carry the stream have room for what it asks for beyond what it has. */
     public static boolean haveRoom(MetaImage image, StreamAssignment stream, StreamConfig next) {
-        long more = reserved(next) - reserved(stream.config());
+        return haveRoom(image, stream.peers(), next.storage(), reserved(next) - reserved(stream.config()), 0);
+    }
+
+    /** Whether the nodes have room for so many more bytes, also if other commands under way reserve {@code coming} on them. */
+    public static boolean haveRoom(MetaImage image, List<PeerId> peers, Storage storage, long more, long coming) {
         return more <= 0
-                || stream.peers().stream()
+                || peers.stream()
                         .map(peer -> image.nodes().get(peer.node()))
-                        .allMatch(node -> node == null || hasRoom(image, node, next.storage(), more));
+                        .allMatch(node -> node == null || hasRoom(image, node, storage, sum(more, coming)));
     }
 
     private static boolean hasRoom(MetaImage image, NodeEntry node, Storage storage, long bytes) {
@@ -43,12 +48,12 @@ public final class Reservations {
                 .reduce(0, Reservations::sum);
     }
 
-    private static long reserved(StreamConfig config) {
+    public static long reserved(StreamConfig config) {
         return Math.max(0, config.limits().maxBytes());
     }
 
     /** Both are at least 0. */
-    private static long sum(long one, long other) {
+    public static long sum(long one, long other) {
         return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
     }
 }

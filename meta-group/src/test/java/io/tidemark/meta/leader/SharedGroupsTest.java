@@ -87,6 +87,21 @@ class SharedGroupsTest {
                 .endsWith("node n1 is at its limit of 256");
     }
 
+    @Test
+    void anAccountThatHasMostOfANodesGroupsLeavesTheLastOnesToOthers() {
+        for (int i = 1; i < 240; i++) {
+            add(i, i);
+        }
+        assertThat(new NodeLoads(image()).refuseShare(PEERS, Samples.ACCOUNT)).isEmpty();
+
+        add(240, 240);
+
+        NodeLoads loads = new NodeLoads(image());
+        assertThat(loads.refuseShare(PEERS, Samples.ACCOUNT).orElseThrow().description())
+                .endsWith("node n1 keeps the last of its 256 for other accounts");
+        assertThat(loads.refuseShare(PEERS, "another")).isEmpty();
+    }
+
     private void fill() {
         for (int i = 1; i <= PER_NODE; i++) {
             add(i, i);
