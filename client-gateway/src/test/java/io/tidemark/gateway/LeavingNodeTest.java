@@ -8,6 +8,7 @@ import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.subject.StandIn;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
@@ -61,7 +62,8 @@ class LeavingNodeTest {
         gateway.get().router().links(routes);
         String address = "127.0.0.1:" + routes.listen();
         addresses.put(name, address);
-        routes.announce(new Announcement(id, "", Announcement.Standing.MEMBER, "", "", "", address, "", 1));
+        routes.announce(new Announcement(
+                id, "", Announcement.Standing.MEMBER, "", "", "", address, "", FeatureLevels.BUILD.upTo(1), false));
         return routes;
     }
 

@@ -13,6 +13,7 @@ import io.tidemark.meta.Replicas;
 import io.tidemark.meta.StreamId;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
@@ -96,7 +97,16 @@ class StorelessNodeTest {
         gateway.get().router().links(routes);
         String address = "127.0.0.1:" + routes.listen();
         routes.announce(new Announcement(
-                new PeerId(name, "1"), "", Announcement.Standing.MEMBER, "", "", raftAddress, address, "", 1));
+                new PeerId(name, "1"),
+                "",
+                Announcement.Standing.MEMBER,
+                "",
+                "",
+                raftAddress,
+                address,
+                "",
+                FeatureLevels.BUILD.upTo(1),
+                false));
         return address;
     }
 

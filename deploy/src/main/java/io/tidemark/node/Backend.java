@@ -13,6 +13,7 @@ import io.tidemark.meta.founding.Announcement;
 import io.tidemark.meta.founding.NodeIdentity;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.PeerId;
@@ -127,7 +128,7 @@ final class Backend implements AutoCloseable {
         } else if (links != null) {
             gateway.serveThrough(links.storeRelay());
             links.announce(new Announcement(
-                    self, "", Announcement.Standing.MEMBER, "", "", "", found.route(), "", FEATURE_LEVEL));
+                    self, "", Announcement.Standing.MEMBER, "", "", "", found.route(), "", FeatureLevels.BUILD, false));
         }
         if (links != null) {
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.node.config.CommandLine;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,16 @@ class NodeAddressesTest {
     @Test
     void anAdvertisedClientAddressStaysWhereTheHostOfRoutesIsCorrected() {
         Announcement said = new Announcement(
-                new PeerId("a", "1"), "", Announcement.Standing.MEMBER, "", "", "", "guess:6222", "", 0);
+                new PeerId("a", "1"),
+                "",
+                Announcement.Standing.MEMBER,
+                "",
+                "",
+                "",
+                "guess:6222",
+                "",
+                FeatureLevels.BUILD.upTo(0),
+                false);
 
         assertThat(said.from("", "public:4222").at("seen").clientAddress()).isEqualTo("public:4222");
         assertThat(said.from("", "guess:4222").at("seen").clientAddress()).isEqualTo("seen:4222");

@@ -11,6 +11,7 @@ import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.meta.founding.Announcement;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
@@ -30,7 +31,8 @@ final class InboundLinkTest {
             "n2:7222",
             "n2:6222",
             "n2:4222",
-            1);
+            FeatureLevels.BUILD.upTo(1),
+            false);
     private static final RouteItem HELLO = Wire.hello("cluster", false, OTHER);
     private static final RouteItem INTEREST = RouteItem.newBuilder()
             .setInterest(InterestChange.newBuilder().setSubject("a").setCount(1))

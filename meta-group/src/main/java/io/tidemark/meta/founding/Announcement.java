@@ -28,30 +28,6 @@ public record Announcement(
         String clientAddress,
         FeatureLevels levels,
         boolean isOlderCopy) {
-    /** Of a node that is no older copy, and speaks this build's levels up to that one. */
-    public Announcement(
-            PeerId id,
-            String process,
-            Standing standing,
-            String clusterId,
-            String waitsFor,
-            String raftAddress,
-            String routeAddress,
-            String clientAddress,
-            int featureLevel) {
-        this(
-                id,
-                process,
-                standing,
-                clusterId,
-                waitsFor,
-                raftAddress,
-                routeAddress,
-                clientAddress,
-                FeatureLevels.BUILD.upTo(featureLevel),
-                false);
-    }
-
     /** Why a cluster of this feature level can't take the node; empty where it can. A node without a store applies nothing. */
     public Optional<String> refusalAt(int clusterLevel) {
         return hasStore() && levels.newest() < clusterLevel

@@ -6,6 +6,7 @@ import io.tidemark.meta.Samples;
 import io.tidemark.meta.founding.Announcement.Standing;
 import io.tidemark.meta.founding.Founding.Decision;
 import io.tidemark.meta.founding.NodeIdentity.Stage;
+import io.tidemark.raft.FeatureLevels;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +61,8 @@ class FoundingTest {
 
     @Test
     void aNodeWithoutAStoreIsThereAndHasNoSay() {
-        Announcement storeless = new Announcement(Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", 1);
+        Announcement storeless = new Announcement(
+                Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", FeatureLevels.BUILD.upTo(1), false);
 
         assertThat(Founding.decide(empty("b", ""), routes(3, 2, storeless))).isInstanceOf(Decision.Wait.class);
         assertThat(Founding.decide(empty("b", ""), routes(3, 2, storeless, waiting("c", ""))))
@@ -71,7 +73,8 @@ class FoundingTest {
 
     @Test
     void whoSeesOnlyNodesWithoutAStoreWaitsForThoseThatTheyKnow() {
-        Announcement storeless = new Announcement(Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", 1);
+        Announcement storeless = new Announcement(
+                Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", FeatureLevels.BUILD.upTo(1), false);
 
         assertThat(Founding.decide(
                         empty("b", "b"),
@@ -196,6 +199,16 @@ class FoundingTest {
     }
 
     private static Announcement announcement(String name, Standing standing, String clusterId, String grantedTo) {
-        return new Announcement(Samples.peer(name), "", standing, clusterId, grantedTo, name + ":1", "", "", 1);
+        return new Announcement(
+                Samples.peer(name),
+                "",
+                standing,
+                clusterId,
+                grantedTo,
+                name + ":1",
+                "",
+                "",
+                FeatureLevels.BUILD.upTo(1),
+                false);
     }
 }
