@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -41,6 +42,7 @@ final class Bulletins {
     private volatile String webSocket = "";
     private volatile boolean isLeaving;
     private long lastNumber;
+    private List<Set<?>> links = List.of();
 
     /** {@code onChange} is called when the links or the other nodes' bulletins have changed. */
     Bulletins(String node, String serverId, Routes routes, AccountConnections connections, Runnable onChange) {
@@ -59,9 +61,18 @@ final class Bulletins {
         });
         routes.watch(() -> {
             take(List.of());
-            sendSoon();
+            if (haveLinksChanged()) {
+                sendSoon();
+            }
         });
         connections.watch(this::sendSoon);
+    }
+
+    /** Routes also tell of each dial that has failed. */
+    private synchronized boolean haveLinksChanged() {
+        List<Set<?>> before = links;
+        links = List.of(Set.copyOf(routes.connected()), Set.copyOf(routes.present()));
+        return !links.equals(before);
     }
 
     /** Sets this node's {@link Bulletin#webSocket}. */

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.json.JsonObject;
+import io.tidemark.gateway.route.RouteService;
+import io.tidemark.gateway.route.Routes;
+import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -132,6 +138,34 @@ class BulletinsTest {
 
         eventually(() -> assertThat(Nodes.linkedTo(first)).isEmpty());
         assertThat(sentToNodes()).isPositive();
+    }
+
+    @Test
+    void aDialThatFailsSendsNoBulletin() {
+        Node gone = nodes.startPlain("c", List.of("-c", file.toString()));
+        String nobody = Nodes.routes(gone);
+        nodes.stop(gone);
+        Node dialler =
+                nodes.startPlain("d", List.of("-c", file.toString(), "--routes", nobody + "," + Nodes.routes(first)));
+        Semaphore dials = new Semaphore(0);
+        Objects.requireNonNull(dialler.backend()).routes().orElseThrow().watch(dials::release);
+
+        eventually(() -> {
+            long before = numberOfNextBulletin("d");
+            dials.drainPermits();
+            dials.acquire(2);
+            assertThat(numberOfNextBulletin("d")).isEqualTo(before + 1);
+        });
+    }
+
+    private long numberOfNextBulletin(String node) {
+        Bytes stale = new Bulletin("unlinked", "", 0, "", Map.of()).encode();
+        Routes routes = Objects.requireNonNull(first.backend()).routes().orElseThrow();
+        return routes.askAll(RouteService.Kind.BULLETIN, stale, Program.PATIENCE).join().stream()
+                .map(Bulletin::decode)
+                .filter(bulletin -> bulletin.node().equals(node))
+                .mapToLong(Bulletin::number)
+                .sum();
     }
 
     /** Each request for a page goes to the other node, too. */
