@@ -147,6 +147,31 @@ class MetaClusterIT {
         });
     }
 
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void aNewerBuildIsRolledInAndItsLevelCountsOnceTheLastNodeHasIt() {
+        threeNodes();
+
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(nodes.values()).allMatch(node -> node.meta().image().featureLevel() == 1);
+            nodes.put(name, node(name).restartedAt(2));
+            awaitVoters(Set.of("a", "b", "c"));
+            await().atMost(PATIENCE)
+                    .until(() -> Objects.requireNonNull(
+                                            node(name).meta().image().nodes().get(name))
+                                    .featureLevel()
+                            == 2);
+            assertThat(eventually(() -> node(name).meta().client().createStream("$G", MetaNode.stream(name, 3), -1)))
+                    .isInstanceOf(MetaReply.Put.class);
+        }
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(nodes.values()).allSatisfy(node -> {
+                    assertThat(node.meta().image().featureLevel()).isEqualTo(2);
+                    assertThat(node.hosted()).containsExactly("a", "b", "c");
+                }));
+    }
+
     private void threeNodes() {
         for (String name : List.of("a", "b", "c")) {
             start(name, 3, 2);

@@ -56,6 +56,7 @@ final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosti
     private final int routes;
     private final int routesToOthers;
     private final MemoryStore store;
+    private final int featureLevel;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private final Set<String> hosted = new ConcurrentSkipListSet<>();
     private final ScheduledExecutorService thread;
@@ -73,6 +74,18 @@ final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosti
             int routes,
             int routesToOthers,
             @Nullable MemoryStore store) {
+        this(name, directory, network, routes, routesToOthers, store, 1);
+    }
+
+    private MetaNode(
+            String name,
+            Path directory,
+            MetaNetwork network,
+            int routes,
+            int routesToOthers,
+            @Nullable MemoryStore store,
+            int featureLevel) {
+        this.featureLevel = featureLevel;
         this.name = name;
         this.directory = directory;
         this.network = network;
@@ -95,7 +108,7 @@ final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosti
                 config, this.store, () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()), () -> this);
         meta = new MetaGroup(host, this, thread, random, MetaGroup.Mode.CLUSTERED, PlacementPolicy.of(1, ""));
         Membership.Setup setup = new Membership.Setup(
-                true, routes, Set.of(), name + ":6222", name + ":4222", 1, StoreLimits.UNLIMITED, List.of());
+                true, routes, Set.of(), name + ":6222", name + ":4222", featureLevel, StoreLimits.UNLIMITED, List.of());
         membership = new Membership(identity, setup, meta, host, this, thread, random);
         reconciler = new Reconciler(meta, host, this, this, thread);
         network.joined(this);
@@ -186,8 +199,13 @@ final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosti
 
     /** The same node again, with what it has on its disk. */
     MetaNode restarted() {
+        return restartedAt(featureLevel);
+    }
+
+    /** The same as a build that speaks feature levels up to this one. */
+    MetaNode restartedAt(int level) {
         close();
-        return new MetaNode(name, directory, network, routes, routesToOthers, store);
+        return new MetaNode(name, directory, network, routes, routesToOthers, store, level);
     }
 
     /** The same node again after a power cut: what wasn't flushed is lost. */
