@@ -1,13 +1,14 @@
 package io.tidemark.node;
 
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Ends the process when one of its threads has died of an error of the JVM's, such as a lack of direct memory or of threads:
- * what that thread did, nobody does any more. A supervisor starts the node again. The JVM itself does so for a full heap.
- * Errors of a single request or stream don't get here: they fail that one.
+ * Ends the process when a thread has met an error of the JVM's, unless a {@link MemoryWatch} takes it on: what that thread did,
+ * nobody does any more. A supervisor starts the node again. The JVM itself ends when it finds no room in its heap. Errors of a
+ * single request or stream don't get here: they fail that one.
  */
 final class FatalErrors implements Thread.UncaughtExceptionHandler {
     /** The JVM's own for a full heap. */
@@ -16,18 +17,20 @@ final class FatalErrors implements Thread.UncaughtExceptionHandler {
     private static final Logger LOG = LogManager.getLogger(FatalErrors.class);
 
     private final IntConsumer end;
+    private final Predicate<Throwable> isTakenOn;
 
     /** @param end ends the process at once with that status */
-    FatalErrors(IntConsumer end) {
+    FatalErrors(IntConsumer end, Predicate<Throwable> isTakenOn) {
+        this.isTakenOn = isTakenOn;
         this.end = end;
     }
 
     static FatalErrors ofProcess() {
-        return new FatalErrors(Runtime.getRuntime()::halt);
+        return new FatalErrors(Runtime.getRuntime()::halt, error -> false);
     }
 
-    static void install() {
-        Thread.setDefaultUncaughtExceptionHandler(ofProcess());
+    static void install(MemoryWatch memory) {
+        Thread.setDefaultUncaughtExceptionHandler(new FatalErrors(Runtime.getRuntime()::halt, memory::takeOn));
     }
 
     /** Ends the process for a reason that another start doesn't remove. Of threads that find one together, the first says it. */
@@ -44,9 +47,12 @@ final class FatalErrors implements Thread.UncaughtExceptionHandler {
             LOG.error("{} has died", thread.getName(), error);
             return;
         }
+        if (isTakenOn.test(error)) {
+            return;
+        }
         try {
             LOG.fatal(
-                    "{} has died, so this node ends and has to be started again: {}",
+                    "{} has failed, so this node ends and has to be started again: {}",
                     thread.getName(),
                     error.toString());
         } finally {

@@ -38,7 +38,19 @@ final class HealthPage implements Page {
 
     /** Over HTTP, where the status says it, too. */
     Answer answer(Query query) {
-        Optional<Ailment> found = examine(query);
+        return answer(query, examine(query));
+    }
+
+    /** Of a node that is alive, and closed for this trouble until it starts again. */
+    static Monitoring.Page ofClosedNode(String trouble) {
+        return query -> answer(query, isLiveness(query) ? Optional.empty() : ailment(503, Kind.CONNECTION, trouble));
+    }
+
+    private static boolean isLiveness(Query query) {
+        return query.flag("js-enabled-only") || query.flag("js-enabled");
+    }
+
+    private static Answer answer(Query query, Optional<Ailment> found) {
         return new Answer(status(found), "application/json", Json.object(json -> write(json, query, found)));
     }
 
@@ -97,7 +109,7 @@ final class HealthPage implements Page {
         if (asset.stream.isEmpty() && !asset.consumer.isEmpty()) {
             return ailment(400, Kind.BAD_REQUEST, "\"stream\" must not be empty when checking consumer health");
         }
-        if (query.flag("js-enabled-only") || query.flag("js-enabled")) {
+        if (isLiveness(query)) {
             // The liveness probe of nats-server's chart: a node that starts or has lost the others is alive.
             return Optional.empty();
         }

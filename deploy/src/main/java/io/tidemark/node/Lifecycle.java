@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What signals do to a running node: end it, end it gently, open its log again, read its configuration again. A node whose
- * store is of no use any more ends by itself, to be started again.
+ * store is of no use any more, or whose memory has run out, ends by itself, to be started again.
  */
 final class Lifecycle {
     /** Instead of an exit status: the process goes on, with a new start of the node. */
@@ -57,7 +57,7 @@ final class Lifecycle {
     }
 
     /** Does what signals asked for meanwhile, and waits for the end: the process' exit status, or {@link #START_AGAIN}. */
-    int awaitEnd() {
+    int awaitEnd(MemoryWatch memory) {
         started.complete(null);
         Backend backend = node.backend();
         if (backend != null) {
@@ -65,6 +65,7 @@ final class Lifecycle {
                     .ifPresent(store ->
                             store.needsRestart().thenAccept(reason -> run("restart", () -> endToStartAgain(reason))));
         }
+        memory.await(exitStatus).ifPresent(lack -> abandon(memory, lack));
         return exitStatus.join();
     }
 
@@ -126,6 +127,19 @@ final class Lifecycle {
             LOG.warn("The store couldn't be closed cleanly: {}", failed.toString());
         }
         exitStatus.complete(endWanted.get() ? 0 : START_AGAIN);
+    }
+
+    private void abandon(MemoryWatch memory, String lack) {
+        if (!ending.compareAndSet(false, true)) {
+            memory.awaitClosing(exitStatus);
+            return;
+        }
+        memory.clear(node, lack, this::isEndWanted);
+        exitStatus.complete(isEndWanted() ? 0 : START_AGAIN);
+    }
+
+    private boolean isEndWanted() {
+        return endWanted.get() || lameDuck.get();
     }
 
     private void lameDuck() {

@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.storage.MemoryErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.Filter;
+import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.appender.FileAppender;
@@ -17,6 +19,7 @@ import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.DefaultConfiguration;
 import org.apache.logging.log4j.core.config.LoggerConfig;
+import org.apache.logging.log4j.core.filter.AbstractFilter;
 import org.apache.logging.log4j.core.filter.LevelMatchFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,15 @@ final class Logs {
         }
     }
 
+    /** Libraries and event loops catch all that is thrown, log it and go on. Lets each line pass. */
+    private static final class MemoryErrorsReported extends AbstractFilter {
+        @Override
+        public Result filter(LogEvent event) {
+            MemoryErrors.report(event.getThrown());
+            return Result.NEUTRAL;
+        }
+    }
+
     /** Built by hand: finding out by reflection what to build took a tenth of a node's start. */
     private static final class Wiring extends AbstractConfiguration {
         private final NodeConfig.Logging logging;
@@ -75,10 +87,13 @@ final class Logs {
                         .setOnMismatch(Filter.Result.NEUTRAL)
                         .build());
             }
-            getRootLogger().addAppender(appender, null, null);
+            getRootLogger().addAppender(appender, null, new MemoryErrorsReported());
             getRootLogger().setLevel(logging.trace() ? Level.TRACE : logging.debug() ? Level.DEBUG : Level.INFO);
             for (String library : new String[] {"org.apache.ratis", "io.grpc", "io.netty"}) {
-                addLogger(library, new LoggerConfig(library, Level.ERROR, true));
+                // Of their warnings, only a lack of memory counts.
+                LoggerConfig logger = new LoggerConfig(library, Level.WARN, false);
+                logger.addAppender(appender, Level.ERROR, new MemoryErrorsReported());
+                addLogger(library, logger);
             }
         }
 

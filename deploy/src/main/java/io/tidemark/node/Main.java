@@ -75,7 +75,8 @@ public final class Main {
             return 0;
         }
         Logs.configure(config.logging());
-        FatalErrors.install();
+        MemoryWatch memory = new MemoryWatch(Runtime.getRuntime()::halt);
+        FatalErrors.install(memory);
         NodeConfig current = config;
         AtomicBoolean endWanted = new AtomicBoolean();
         while (true) {
@@ -86,7 +87,7 @@ public final class Main {
                 LogManager.getLogger(Main.class).fatal(refused.getMessage());
                 return 1;
             }
-            int status = run(node, new Lifecycle(node, endWanted));
+            int status = run(node, new Lifecycle(node, endWanted), memory);
             if (status != Lifecycle.START_AGAIN) {
                 return status;
             }
@@ -95,7 +96,7 @@ public final class Main {
     }
 
     /** Returns the exit status, or {@link Lifecycle#START_AGAIN}. */
-    private static int run(Node node, Lifecycle lifecycle) {
+    private static int run(Node node, Lifecycle lifecycle, MemoryWatch memory) {
         boolean isRehearsal = Boolean.getBoolean("tidemark.rehearsal");
         if (!isRehearsal) {
             lifecycle.install();
@@ -111,7 +112,7 @@ public final class Main {
             LogManager.getLogger(Main.class).fatal("Can't start", failed);
             return 1;
         }
-        return isRehearsal ? rehearse(node) : lifecycle.awaitEnd();
+        return isRehearsal ? rehearse(node) : lifecycle.awaitEnd(memory);
     }
 
     private static int rehearse(Node node) {

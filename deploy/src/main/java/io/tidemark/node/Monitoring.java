@@ -35,7 +35,7 @@ final class Monitoring implements AutoCloseable {
 
     private final NodeConfig.Listen listen;
     private final String basePath;
-    private final Map<String, Page> pages = new HashMap<>();
+    private final Map<String, Page> pages = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> requests = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<?>> held = new HashMap<>();
     private final PageThreads pageThreads;

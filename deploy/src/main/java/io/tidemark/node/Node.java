@@ -263,6 +263,24 @@ final class Node implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes a node whose state may be torn: its groups fall silent first, and it records and hands over nothing. Until
+     * {@code closed} has run, {@code /healthz} names the trouble.
+     */
+    void abandon(String trouble, Runnable closed) {
+        Optional<Monitoring> pages = Optional.ofNullable(monitoring);
+        pages.ifPresent(open -> open.add("/healthz", HealthPage.ofClosedNode(trouble)));
+        Optional<Backend> behind = Optional.ofNullable(backend);
+        behind.flatMap(Backend::store).ifPresent(StoreStack::stop);
+        system.close();
+        pageThreads.close();
+        gateway.close();
+        behind.ifPresent(Backend::close);
+        closed.run();
+        pages.ifPresent(Monitoring::close);
+        Optional.ofNullable(portsFile).ifPresent(PortsFile::close);
+    }
+
     private void checkPorts() {
         NodeConfig.Cluster cluster = config.cluster();
         NodeConfig.WebSocket webSocket = config.webSocket();

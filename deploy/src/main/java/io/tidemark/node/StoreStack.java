@@ -31,6 +31,7 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.DaemonThreads;
+import io.tidemark.storage.MemoryErrors;
 import io.tidemark.storage.rocks.RocksStore;
 import io.tidemark.stream.GroupRuntime;
 import io.tidemark.stream.LeaderLink;
@@ -80,10 +81,8 @@ final class StoreStack implements AutoCloseable {
     /** For what one stream asks of another. */
     private static final Duration OTHERS_DEADLINE = Duration.ofSeconds(5);
 
-    private final ScheduledExecutorService metaThread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("meta"));
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("timer"));
+    private final ScheduledExecutorService metaThread = MemoryErrors.reportingScheduler(DaemonThreads.numbered("meta"));
+    private final ScheduledExecutorService timer = MemoryErrors.reportingScheduler(DaemonThreads.numbered("timer"));
     private final ExecutorService streamThreads =
             Executors.newFixedThreadPool(STREAM_THREADS, DaemonThreads.numbered("streams"));
     private volatile NodeConfig config;

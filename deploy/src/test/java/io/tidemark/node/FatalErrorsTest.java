@@ -15,14 +15,14 @@ class FatalErrorsTest {
     /** A thread takes more direct memory than there is, while another one would keep the process alive for ever. */
     static final class Program {
         public static void main(String[] arguments) throws InterruptedException {
-            FatalErrors.install();
+            FatalErrors.install(new MemoryWatch(System::exit));
             new Thread(() -> ByteBuffer.allocateDirect(8 << 20), "greedy").start();
             new CountDownLatch(1).await();
         }
     }
 
     @Test
-    void lackOfDirectMemoryEndsTheProcessWithALineThatSaysSo() throws IOException, InterruptedException {
+    void lackOfDirectMemoryDuringAStartEndsTheProcessWithALineThatSaysSo() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:MaxDirectMemorySize=4m",
@@ -45,7 +45,8 @@ class FatalErrorsTest {
     void otherErrorsEndOnlyTheirThread() {
         List<Integer> ended = new ArrayList<>();
 
-        new FatalErrors(ended::add).uncaughtException(Thread.currentThread(), new IllegalStateException("a test's"));
+        new FatalErrors(ended::add, error -> false)
+                .uncaughtException(Thread.currentThread(), new IllegalStateException("a test's"));
 
         assertThat(ended).isEmpty();
     }

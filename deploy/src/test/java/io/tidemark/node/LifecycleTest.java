@@ -36,7 +36,8 @@ class LifecycleTest {
         assertThatThrownBy(host::flush).isInstanceOf(StorageException.class);
         Files.move(away, files);
 
-        assertThat(new Lifecycle(node, new AtomicBoolean()).awaitEnd()).isEqualTo(Lifecycle.START_AGAIN);
+        assertThat(new Lifecycle(node, new AtomicBoolean()).awaitEnd(new MemoryWatch(status -> {})))
+                .isEqualTo(Lifecycle.START_AGAIN);
 
         try (Node again = start();
                 RawClient client = new RawClient(again.clientPort(), ANYBODY)) {

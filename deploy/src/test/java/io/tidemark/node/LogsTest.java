@@ -8,6 +8,8 @@ import io.tidemark.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +64,29 @@ class LogsTest {
         assertThatThrownBy(() -> Logs.configure(toFile(missing)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("error opening file: open " + missing + ": no such file or directory");
+    }
+
+    @Test
+    void aLackOfMemoryThatALibraryOnlyWarnsOfIsReported() throws IOException, InterruptedException {
+        Path file = directory.resolve("node.log");
+        Logs.configure(toFile(file));
+        OutOfMemoryError lack = new OutOfMemoryError("direct memory");
+        List<Throwable> reported = new ArrayList<>();
+        Thread loop = new Thread(() -> {
+            LogManager.getLogger("io.netty.Loop").warn("unheard", new IllegalStateException(lack));
+            LogManager.getLogger("io.netty.Loop").error("of a library", new IllegalStateException());
+            LogManager.getLogger("test").error("of ours", lack);
+        });
+        loop.setUncaughtExceptionHandler((thread, error) -> reported.add(error));
+
+        loop.start();
+        loop.join();
+
+        assertThat(reported).containsExactly(lack, lack);
+        assertThat(Files.readString(file))
+                .containsOnlyOnce("of a library")
+                .contains("of ours")
+                .doesNotContain("unheard");
     }
 
     /** In a program of its own, where no logger has been made yet. */

@@ -1,6 +1,7 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
+import io.tidemark.storage.MemoryErrors;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ final class GroupTasks {
                         result.complete(task.call());
                     }
                 } catch (Throwable e) {
+                    MemoryErrors.report(e);
                     result.completeExceptionally(e);
                 } finally {
                     doors.computeIfPresent(id, (key, used) -> --used.tasks == 0 ? null : used);

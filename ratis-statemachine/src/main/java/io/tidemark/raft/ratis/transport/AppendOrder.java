@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis.transport;
 
+import io.tidemark.storage.MemoryErrors;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +56,7 @@ final class AppendOrder {
         try {
             return append.get();
         } catch (RuntimeException | Error e) {
+            MemoryErrors.report(e);
             return CompletableFuture.failedFuture(e);
         }
     }

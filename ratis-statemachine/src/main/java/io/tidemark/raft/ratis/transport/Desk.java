@@ -2,6 +2,7 @@ package io.tidemark.raft.ratis.transport;
 
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
+import io.tidemark.storage.MemoryErrors;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,7 @@ record Desk(
         try {
             return request.call();
         } catch (Exception | Error e) {
+            MemoryErrors.report(e);
             return CompletableFuture.failedFuture(e);
         } finally {
             division.requests().leave();
