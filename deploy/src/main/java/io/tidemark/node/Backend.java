@@ -62,7 +62,7 @@ final class Backend implements AutoCloseable {
             enter(config.jetStream().storeDirectory());
         }
         identity = config.jetStream().enabled()
-                ? NodeIdentity.open(config.jetStream().storeDirectory(), facts.serverName(), random)
+                ? identify(config.jetStream().storeDirectory(), facts.serverName(), random)
                 : null;
         // Without a store a node is another one at every start.
         self = identity == null ? NodeIdentity.draw(facts.serverName(), random) : identity.peer();
@@ -95,6 +95,14 @@ final class Backend implements AutoCloseable {
             StoreFormat.enter(storeDirectory);
         } catch (IllegalStateException | StorageException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
+        }
+    }
+
+    private static NodeIdentity identify(Path storeDirectory, String name, SecureRandom random) {
+        try {
+            return NodeIdentity.open(storeDirectory, name, random);
+        } catch (IllegalStateException damaged) {
+            throw new StartException(String.valueOf(damaged.getMessage()), damaged);
         }
     }
 

@@ -4,19 +4,29 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Who this node is and which cluster it belongs to, in a small file of {@code key=value} lines. Every change is written
- * aside, synced, renamed and the directory synced: it is durable when the method returns. Changed by the meta thread
- * alone.
+ * aside, synced, renamed and the directory synced: it is durable when the method returns. A member keeps a copy, from
+ * which a damaged file is made again. Changed by the meta thread alone.
  */
 public final class NodeIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE = "node-identity";
+    private static final String COPY = "node-identity.copy";
+
+    /** The last line tells a whole file from a part of one. Its value is a checksum; earlier builds left it empty. */
+    private static final String END = "end=";
 
     private final Path file;
     private volatile Content content;
@@ -30,13 +40,13 @@ public final class NodeIdentity {
      * Reads the directory's identity, or draws one.
      *
      * @param name used where there is none yet: a storage keeps the name it was made with, see {@link #peer()}
-     * @throws IllegalStateException where the file is there and can't be understood
+     * @throws IllegalStateException where the file is there, and neither it nor its copy can be understood
      */
     public static NodeIdentity open(Path directory, String name, RandomGenerator random) {
         Path file = directory.resolve(FILE);
         try {
             if (Files.exists(file)) {
-                return new NodeIdentity(file, parse(file, Files.readString(file)));
+                return existing(file);
             }
             Files.createDirectories(directory);
             NodeIdentity identity = new NodeIdentity(file, new Content(draw(name, random), Stage.NONE, "", ""));
@@ -45,6 +55,29 @@ public final class NodeIdentity {
         } catch (IOException e) {
             throw new UncheckedIOException("node identity " + file, e);
         }
+    }
+
+    private static NodeIdentity existing(Path file) throws IOException {
+        Optional<Content> own = read(file);
+        Optional<Content> copy = read(file.resolveSibling(COPY));
+        NodeIdentity identity = new NodeIdentity(
+                file,
+                own.or(() -> copy)
+                        .orElseThrow(
+                                () -> new IllegalStateException(
+                                        "damaged node identity: " + file
+                                                + ". Restore the directory from a backup, or in a cluster start this node on an empty one")));
+        if (own.isEmpty()) {
+            LOG.error("the node's identity is damaged, and is taken from its copy file={}", file);
+        }
+        if (identity.stage() == Stage.MEMBER && !own.equals(copy)) {
+            try {
+                identity.write(identity.content);
+            } catch (UncheckedIOException e) { // A node with a full disk has to start all the same.
+                LOG.warn("the node's identity has no sound copy file={} cause={}", file, String.valueOf(e.getCause()));
+            }
+        }
+        return identity;
     }
 
     /** A node that nobody has seen before. */
@@ -79,33 +112,48 @@ public final class NodeIdentity {
         write(new Content(content.peer, stage, clusterId, content.grantedTo));
     }
 
-    private static Content parse(Path file, String text) {
+    /** Empty where the file is missing or damaged. */
+    private static Optional<Content> read(Path file) throws IOException {
+        String text = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        String lines = text.substring(0, Math.max(0, text.lastIndexOf(END)));
+        if (!text.equals(sealed(lines)) && !text.equals(lines + END + "\n")) {
+            return Optional.empty();
+        }
         Map<String, String> values = new TreeMap<>();
-        for (String line : text.split("\n")) {
+        for (String line : lines.split("\n")) {
             int at = line.indexOf('=');
             if (at > 0) {
                 values.put(line.substring(0, at), line.substring(at + 1));
             }
         }
-        // The last line tells a whole file from a part of one.
-        if (!values.containsKey("end")) {
-            throw new IllegalStateException("damaged node identity: " + file);
-        }
-        return new Content(
+        return Optional.of(new Content(
                 PeerId.parse(values.getOrDefault("peer", "")),
                 Stage.valueOf(values.getOrDefault("stage", "")),
                 values.getOrDefault("cluster", ""),
-                values.getOrDefault("granted", ""));
+                values.getOrDefault("granted", "")));
+    }
+
+    private static String sealed(String lines) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(lines.getBytes(StandardCharsets.UTF_8));
+        return lines + END + Long.toHexString(checksum.getValue()) + "\n";
     }
 
     private void write(Content next) {
-        String text = "peer=" + next.peer
+        String text = sealed("peer=" + next.peer
                 + "\nstage=" + next.stage
                 + "\ncluster=" + next.clusterId
                 + "\ngranted=" + next.grantedTo
-                + "\nend=\n";
+                + "\n");
         try {
+            Path copy = file.resolveSibling(COPY);
+            if (next.stage != Stage.MEMBER || !next.equals(content)) {
+                Files.deleteIfExists(copy); // It never says anything that no longer holds.
+            }
             DurableFiles.write(file, text);
+            if (next.stage == Stage.MEMBER) {
+                DurableFiles.write(copy, text);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("node identity " + file, e);
         }

@@ -8,6 +8,7 @@ import io.tidemark.raft.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,5 +58,35 @@ class NodeIdentityTest {
 
     private NodeIdentity open(String name, long seed) {
         return NodeIdentity.open(directory, name, new SplittableRandom(seed));
+    }
+
+    @Test
+    void aMembersDamagedFileIsMadeAgainFromItsCopy(@TempDir Path home) throws IOException {
+        NodeIdentity first = NodeIdentity.open(home, "n1", new SplittableRandom(1));
+        first.enter(NodeIdentity.Stage.MEMBER, "cluster-1");
+        Path file = home.resolve("node-identity");
+        String sound = Files.readString(file);
+
+        for (String damaged : List.of("", sound.substring(0, sound.length() - 3), sound.replace("r-1", "r-3"))) {
+            Files.writeString(file, damaged);
+            NodeIdentity again = NodeIdentity.open(home, "n1", new SplittableRandom(2));
+
+            assertThat(again.peer()).isEqualTo(first.peer());
+            assertThat(again.clusterId()).isEqualTo("cluster-1");
+            assertThat(file).hasContent(sound);
+        }
+
+        first.enter(NodeIdentity.Stage.JOINING, "cluster-2");
+        assertThat(home.resolve("node-identity.copy")).doesNotExist();
+    }
+
+    @Test
+    void aFileWithoutAChecksumIsTakenAndGetsACopy(@TempDir Path home) throws IOException {
+        Files.writeString(home.resolve("node-identity"), "peer=n1~0000000a\nstage=MEMBER\ncluster=c\ngranted=\nend=\n");
+
+        assertThat(NodeIdentity.open(home, "n1", new SplittableRandom(1)).peer())
+                .hasToString("n1~0000000a");
+
+        assertThat(home.resolve("node-identity.copy")).hasSameTextualContentAs(home.resolve("node-identity"));
     }
 }
