@@ -10,7 +10,17 @@ public final class DaemonThreads {
     /** Threads that all have this name. */
     public static ThreadFactory named(String name) {
         return work -> {
-            Thread thread = new Thread(work, name);
+            Thread thread = new Thread(work, name) {
+                @Override
+                public synchronized void start() {
+                    try {
+                        super.start();
+                    } catch (OutOfMemoryError noThread) {
+                        MemoryErrors.report(noThread);
+                        throw noThread;
+                    }
+                }
+            };
             thread.setDaemon(true);
             return thread;
         };
