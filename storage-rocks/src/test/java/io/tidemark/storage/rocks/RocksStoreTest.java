@@ -2,6 +2,7 @@ package io.tidemark.storage.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
@@ -10,6 +11,7 @@ import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.NotInMemoryException;
 import io.tidemark.storage.Reads;
+import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.StoreContractTest;
@@ -21,11 +23,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksStoreTest extends StoreContractTest {
@@ -280,5 +285,41 @@ class RocksStoreTest extends StoreContractTest {
 
         assertThat(store.owners()).contains("a");
         cutPower(store);
+    }
+
+    /** After a lack of room RocksDB goes on by itself, and makes durable what the failed flush had begun with. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aCommitWhoseFlushFailsIsTakenBack() throws IOException {
+        put(store.open("a"), "k", "old");
+        store.flush();
+        List<Path> nextFiles = new ArrayList<>();
+        try (StagedRange staged = store.stage("a")) {
+            WriteBatch batch = staged.batch();
+            batch.put(SMALL, bytes("k"), bytes("new"));
+            staged.write(batch);
+            for (int number = 1; number < 200; number++) {
+                Path file = directory.resolve("%06d.sst".formatted(number));
+                if (Files.notExists(file)) {
+                    nextFiles.add(Files.createSymbolicLink(file, Path.of("/dev/full")));
+                }
+            }
+            assertThatThrownBy(staged::commit).isInstanceOf(StorageException.class);
+            for (Path file : nextFiles) {
+                if (Files.isSymbolicLink(file)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+            long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            while (catchThrowable(store::flush) != null && System.nanoTime() < deadlineNanos) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            }
+            assertThat(store.isFailing()).isFalse();
+        }
+
+        cutPower(store);
+        store = openStore();
+
+        assertThat(store.open("a").get(SMALL, bytes("k"))).isEqualTo(bytes("old"));
     }
 }
