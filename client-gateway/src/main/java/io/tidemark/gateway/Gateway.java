@@ -38,6 +38,7 @@ public final class Gateway implements AutoCloseable {
     private final SubjectOutbox outbox;
     private final Sessions sessions;
     private final ClientListener listener;
+    private final HeapBudget memory;
 
     public Gateway(GatewayConfig config, SessionListener events) {
         this(config, events, HeapBudget.ofThisProcess());
@@ -45,6 +46,7 @@ public final class Gateway implements AutoCloseable {
 
     Gateway(GatewayConfig config, SessionListener events, HeapBudget memory) {
         this.config = config;
+        this.memory = memory;
         this.router = new SubjectRouter(
                 streams,
                 memory.subscriptions(),
@@ -109,6 +111,11 @@ public final class Gateway implements AutoCloseable {
     /** Where subjects lead: links, services and streams are plugged in here. */
     public SubjectRouter router() {
         return router;
+    }
+
+    /** What clients may make this node hold. */
+    public HeapBudget memory() {
+        return memory;
     }
 
     /** Which streams take which subjects; to be kept up to date with the meta group's image. */

@@ -47,6 +47,18 @@ class FullMemoryTest {
     }
 
     @Test
+    void nobodyIsClosedForWhatLinksHold() throws IOException {
+        RawClient client = gateway.client();
+        client.send("SUB a 1\r\n");
+        memory.links().add(25 << 20);
+
+        for (int i = 0; i < 200; i++) {
+            client.send("PUB a 1\r\nx\r\n");
+            assertThat(client.lines(2)).isEqualTo("MSG a 1 1\r\nx\r\n");
+        }
+    }
+
+    @Test
     void subscriptionsAreRefusedBeforeTheHeapIsFull() throws IOException {
         RawClient client = gateway.client();
         StringBuilder many = new StringBuilder();

@@ -58,7 +58,8 @@ class LeavingNodeTest {
         Routes routes = new Routes(
                 new RouteConfig("c", "127.0.0.1", -1, List.of(), SECRET, null, false),
                 id,
-                gateway.get().router());
+                gateway.get().router(),
+                gateway.get().memory().links());
         gateway.get().router().links(routes);
         String address = "127.0.0.1:" + routes.listen();
         addresses.put(name, address);

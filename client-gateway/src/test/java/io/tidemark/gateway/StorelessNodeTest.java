@@ -61,7 +61,11 @@ class StorelessNodeTest {
 
     private static Routes routes(String name, OpenGateway gateway) {
         RouteConfig config = new RouteConfig("c", "127.0.0.1", -1, List.of(), SECRET, null, false);
-        return new Routes(config, new PeerId(name, "1"), gateway.get().router());
+        return new Routes(
+                config,
+                new PeerId(name, "1"),
+                gateway.get().router(),
+                gateway.get().memory().links());
     }
 
     @BeforeEach

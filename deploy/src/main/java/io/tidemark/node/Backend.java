@@ -79,7 +79,8 @@ final class Backend implements AutoCloseable {
                                 tls(cluster),
                                 NodeAddresses.isGuessed(config)),
                         self,
-                        gateway.router());
+                        gateway.router(),
+                        gateway.memory().links());
         bulletins = routes == null
                 ? null
                 : new Bulletins(

@@ -29,6 +29,11 @@ public interface Outbox {
     /** True where somebody listens, on any node. {@code queue} null asks for anybody, plain or queue. */
     boolean hasInterest(String account, String subject, @Nullable String queue);
 
+    /** False while the way to somebody who listens to the subject is full: consumers wait with their next message. */
+    default boolean hasRoom(String account, String subject) {
+        return true;
+    }
+
     /** Publishes an ordinary message: streams may take it too. */
     void publish(String account, String subject, Bytes headers, Bytes payload);
 

@@ -3,13 +3,14 @@ package io.tidemark.gateway.memory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One budget for all that clients make the node hold: what waits in their connections' outputs, messages that streams haven't
- * taken, subscriptions. Outputs may use whatever the others leave; where all together is too much, somebody has to make room.
+ * One budget for all that clients make the node hold: what waits in their connections' outputs and in links to other nodes,
+ * messages that streams haven't taken, subscriptions. Outputs may use whatever the others leave; where all together is too much, somebody has to make room.
  */
 public final class HeapBudget {
     private static final int PERCENT_OF_HEAP = 60;
     private static final int PERCENT_FOR_FRAMES = 40;
     private static final int PERCENT_FOR_SUBSCRIPTIONS = 40;
+    private static final int PERCENT_FOR_LINKS = 25;
 
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
@@ -17,6 +18,7 @@ public final class HeapBudget {
     private final SharedArrays payloads;
     private final Share frames;
     private final Share subscriptions;
+    private final Share links;
     private volatile Runnable makeRoom = () -> {};
 
     public HeapBudget(long maxBytes) {
@@ -25,6 +27,7 @@ public final class HeapBudget {
         this.payloads = new SharedArrays(outputs);
         this.frames = new Share(maxBytes / 100 * PERCENT_FOR_FRAMES);
         this.subscriptions = new Share(maxBytes / 100 * PERCENT_FOR_SUBSCRIPTIONS);
+        this.links = new Share(maxBytes / 100 * PERCENT_FOR_LINKS);
     }
 
     /** As this process' heap allows. */
@@ -59,6 +62,11 @@ public final class HeapBudget {
     /** Subscriptions, other nodes' included. */
     public Share subscriptions() {
         return subscriptions;
+    }
+
+    /** What waits to be sent to other nodes. */
+    public Share links() {
+        return links;
     }
 
     /** What one use of the heap may take. */

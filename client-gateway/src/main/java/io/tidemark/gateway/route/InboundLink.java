@@ -1,5 +1,6 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Acquaintance;
 import io.tidemark.gateway.route.proto.Hello;
 import io.tidemark.gateway.route.proto.InterestChange;
@@ -65,10 +66,10 @@ final class InboundLink implements Line.End, Wire.Reader {
     private long messages;
     private long messageBytes;
 
-    InboundLink(Line line, Events events) {
+    InboundLink(Line line, HeapBudget.Share memory, Events events) {
         this.line = line;
         this.events = events;
-        sender = new Sender(line::execute, () -> !ended.get() && line.isWritable(), line::write);
+        sender = new Sender(memory, line::execute, () -> !ended.get() && line.isWritable(), line::write);
     }
 
     @Nullable

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Ping;
 import io.tidemark.gateway.route.proto.RouteItem;
 import io.tidemark.gateway.subject.Links.Delivery;
@@ -59,12 +60,12 @@ final class OutboundLink {
     private volatile boolean closed;
     private volatile @Nullable Announcement theirs;
 
-    OutboundLink(String address, LinkPort port, long nowNanos, Events events) {
+    OutboundLink(String address, LinkPort port, HeapBudget.Share memory, long nowNanos, Events events) {
         this.address = address;
         this.port = port;
         this.events = events;
         silence = new Silence(nowNanos);
-        sender = new Sender(this::onLine, this::isReady, this::write);
+        sender = new Sender(memory, this::onLine, this::isReady, this::write);
     }
 
     /** Connects; what was sent before waits for it. The link may be down again before this returns. */
@@ -123,6 +124,10 @@ final class OutboundLink {
             return false;
         }
         return sender.send(delivery);
+    }
+
+    boolean hasRoomForConsumers() {
+        return sender.hasRoomForConsumers();
     }
 
     /** How many messages were dropped since the last call, because the other node is too slow. */

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Acquaintance;
 import io.tidemark.gateway.route.proto.InterestChange;
 import io.tidemark.gateway.subject.InternalService;
@@ -49,6 +50,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     private static final Duration HEARD_WITHIN = Duration.ofSeconds(1);
 
     private final SubjectRouter router;
+    private final HeapBudget.Share memory;
     private final LinkPort port;
     private final LinkTable links;
     private final LinkJudge judge;
@@ -63,7 +65,9 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     private final LongAdder refusedMessages = new LongAdder();
     private volatile boolean closed;
 
-    public Routes(RouteConfig config, PeerId self, SubjectRouter router) {
+    /** {@code memory} is what may wait in all links together. */
+    public Routes(RouteConfig config, PeerId self, SubjectRouter router, HeapBudget.Share memory) {
+        this.memory = memory;
         this.router = router;
         port = new LinkPort(config);
         links = new LinkTable(config, self, router);
@@ -96,7 +100,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     /** Opens the listener; returns its port. Throws {@link IOException} where it can't. */
     public int listen() throws IOException {
         Inbound events = new Inbound();
-        return port.listen(line -> allReceived.begin(new InboundLink(line, events)));
+        return port.listen(line -> allReceived.begin(new InboundLink(line, memory, events)));
     }
 
     /** Begins to dial, once {@link #announce} has said who this node is. */
@@ -105,7 +109,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     }
 
     private OutboundLink dial(String address) {
-        return allSent.begin(new OutboundLink(address, port, System.nanoTime(), new Outbound()));
+        return allSent.begin(new OutboundLink(address, port, memory, System.nanoTime(), new Outbound()));
     }
 
     /** Waits, for some seconds at most, until the other nodes have taken what was sent to them. */
@@ -145,6 +149,17 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     @Override
     public boolean isUp(String node) {
         return links.up().containsKey(node);
+    }
+
+    @Override
+    public boolean isBusy() {
+        return memory.heldBytes() > Sender.RESUME_BYTES;
+    }
+
+    @Override
+    public boolean hasRoomForConsumers(String node) {
+        OutboundLink link = links.up().get(node);
+        return link == null || link.hasRoomForConsumers();
     }
 
     @Override

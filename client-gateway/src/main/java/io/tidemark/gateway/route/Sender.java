@@ -1,5 +1,6 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.Congestion;
@@ -16,19 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One direction of a link. Any thread writes what it sends into the open frame; the writer takes frames as fast as the other
- * side does. Publishers are asked to stop while much is waiting. Only messages of those who can't be stopped are dropped,
- * beyond a hard bound; {@link #dropped} counts them.
+ * side does. Publishers and consumers are asked to stop while much is waiting. A link that is full all the same drops messages
+ * once the links' share of the memory is used up; {@link #dropped} counts them.
  */
 final class Sender implements Congestion.Room {
     private static final int FRAME_BYTES = 128 << 10;
 
     private static final long HOLD_BYTES = 8L << 20;
-    private static final long RESUME_BYTES = 4L << 20;
-    private static final long MAX_BYTES = 128L << 20;
+    static final long RESUME_BYTES = 4L << 20;
+
+    /** What consumers may add each time that the link has room, whatever publishers add: neither starves the other. */
+    private static final long CONSUMERS_TURN_BYTES = 4L << 20;
 
     /** How often the writer was asked to write, and hasn't yet. */
     private final AtomicInteger asked = new AtomicInteger();
 
+    private final HeapBudget.Share memory;
     private final Executor writer;
     private final BooleanSupplier ready;
     private final Consumer<Bytes> output;
@@ -39,7 +43,10 @@ final class Sender implements Congestion.Room {
     private final List<Runnable> held = new ArrayList<>();
     private final Wire.Encoder texts = new Wire.Encoder();
 
+    private final HeapBudget.Meter meter;
+
     private long queuedBytes;
+    private long consumersBytes;
     private long dropped;
     private long messages;
     private long messageBytes;
@@ -50,7 +57,9 @@ final class Sender implements Congestion.Room {
      *
      * @param ready false while the stream wants no more; {@link #resume} is called when it does
      */
-    Sender(Executor writer, BooleanSupplier ready, Consumer<Bytes> output) {
+    Sender(HeapBudget.Share memory, Executor writer, BooleanSupplier ready, Consumer<Bytes> output) {
+        this.memory = memory;
+        this.meter = memory.meter();
         this.writer = writer;
         this.ready = ready;
         this.output = output;
@@ -64,7 +73,7 @@ final class Sender implements Congestion.Room {
             if (closed) {
                 return false;
             }
-            if (queuedBytes > MAX_BYTES) {
+            if (queuedBytes > HOLD_BYTES && memory.isFull()) {
                 dropped++;
                 return false;
             }
@@ -74,6 +83,7 @@ final class Sender implements Congestion.Room {
             texts.write(out, delivery);
             messages++;
             messageBytes += delivery.message().size();
+            consumersBytes += delivery.isOfConsumer() ? out.size() - before : 0;
             news = added(isFirst, out.size() - before);
             isFull = queuedBytes > HOLD_BYTES;
         }
@@ -118,6 +128,11 @@ final class Sender implements Congestion.Room {
         goOn.run();
     }
 
+    /** False where consumers have had their turn, until what waits has mostly left. */
+    synchronized boolean hasRoomForConsumers() {
+        return queuedBytes <= RESUME_BYTES || consumersBytes < CONSUMERS_TURN_BYTES;
+    }
+
     synchronized RouteTraffic.Amount sent() {
         return new RouteTraffic.Amount(messages, messageBytes);
     }
@@ -140,8 +155,8 @@ final class Sender implements Congestion.Room {
             closed = true;
             unsent = queuedBytes;
             pieces.clear();
-
             queuedBytes = 0;
+            meter.holds(0);
         }
         releaseHeld();
         return unsent;
@@ -188,6 +203,7 @@ final class Sender implements Congestion.Room {
     /** Returns how many bytes the writer should hear of, 0 where it has. */
     private int added(boolean isFirst, int bytes) {
         queuedBytes += bytes;
+        meter.holds(queuedBytes);
         if (pieces.sealIfFull(bytes)) {
             return FRAME_BYTES;
         }
@@ -199,10 +215,13 @@ final class Sender implements Congestion.Room {
     }
 
     private synchronized @Nullable Bytes take() {
-
         Bytes frame = pieces.take();
         if (frame != null) {
             queuedBytes -= frame.size();
+            meter.holds(queuedBytes);
+        }
+        if (queuedBytes <= RESUME_BYTES) {
+            consumersBytes = 0;
         }
         return frame;
     }

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /** Accepts clients and runs their event loops. Started and closed by one thread. */
 public final class ClientListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
-    private static final int BACKLOG = 1024;
+    private static final int ROOM_CHECK_MILLIS = 20;
     private static final int WRITE_HIGH_WATER = 128 << 10;
     private static final int LINK_CHECK_MILLIS = 500;
     private static final int LINK_TIMEOUT_MILLIS = 5000;
@@ -82,12 +82,20 @@ public final class ClientListener implements AutoCloseable {
     /** One at a time: whoever holds most is too slow for this node, and the others stay. */
     private void closeFullest() {
         if (isMakingRoom.compareAndSet(false, true)) {
-            group.execute(() -> setup.sessions().closeFullest(() -> {
-                isMakingRoom.set(false);
-                if (setup.memory().isExceeded()) {
-                    closeFullest();
+            group.execute(() -> {
+                if (!setup.memory().isExceeded()) {
+                    isMakingRoom.set(false);
+                } else if (!setup.sessions().closeFullest(this::madeRoom)) {
+                    group.schedule(this::madeRoom, ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS);
                 }
-            }));
+            });
+        }
+    }
+
+    private void madeRoom() {
+        isMakingRoom.set(false);
+        if (setup.memory().isExceeded()) {
+            closeFullest();
         }
     }
 
@@ -150,7 +158,6 @@ public final class ClientListener implements AutoCloseable {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channel(Sockets.listening())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(

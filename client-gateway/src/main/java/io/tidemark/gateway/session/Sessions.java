@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final int MAX_CLOSED = 1000;
+    private static final int KEEPS_UP_BYTES = 16 << 10;
 
     private final Map<Long, ClientSession> open = new ConcurrentHashMap<>();
     /** Connections of leaf nodes: they aren't clients. */
@@ -225,11 +226,16 @@ public final class Sessions {
         return true;
     }
 
-    /** Closes the connection that most waits for, and calls {@code done}, on any thread, when its memory is free. */
-    void closeFullest(Runnable done) {
-        Stream.concat(all().stream(), draining.stream())
-                .max(Comparator.comparingLong(ClientSession::pendingBytes))
-                .ifPresentOrElse(session -> session.closeToMakeRoom(done), done);
+    /**
+     * Closes the connection that most waits for, and calls {@code done}, on any thread, when its memory is free. Returns false
+     * where all keep up: then links, streams or subscriptions hold the memory, and closing a client would free none.
+     */
+    boolean closeFullest(Runnable done) {
+        Optional<ClientSession> fullest = Stream.concat(all().stream(), draining.stream())
+                .filter(session -> session.pendingBytes() > KEEPS_UP_BYTES)
+                .max(Comparator.comparingLong(ClientSession::pendingBytes));
+        fullest.ifPresent(session -> session.closeToMakeRoom(done));
+        return fullest.isPresent();
     }
 
     /** Clients first, then leaf nodes. */

@@ -47,6 +47,21 @@ final class Audience {
                         .anyMatch(there -> listens(match(there.account(), there.subject()), queue));
     }
 
+    /** Whether the links to all nodes with subscribers take a consumer's next message. */
+    boolean hasRoom(String account, String subject) {
+        if (!router.links().isBusy()) {
+            return true;
+        }
+        Match match = match(account, subject);
+        return hasRoom(match)
+                && importers(match, subject).stream()
+                        .allMatch(there -> hasRoom(match(there.account(), there.subject())));
+    }
+
+    private boolean hasRoom(Match match) {
+        return match.nodes().allMatch(router.links()::hasRoomForConsumers);
+    }
+
     private static boolean listens(Match match, @Nullable String queue) {
         return queue == null ? match.hasSubscribers() : match.queue(queue) != null;
     }

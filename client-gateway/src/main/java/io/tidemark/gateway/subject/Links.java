@@ -40,6 +40,16 @@ public interface Links {
         return false;
     }
 
+    /** False where so little waits in the links that all of them have room. */
+    default boolean isBusy() {
+        return false;
+    }
+
+    /** False where consumers should deliver nothing to the node for now. */
+    default boolean hasRoomForConsumers(String node) {
+        return true;
+    }
+
     /** Tells nodes without a store whether streams take this subject here now: {@link SubjectRouter#count}. */
     void streamsChanged(LocalInterest changed);
 
@@ -77,6 +87,11 @@ public interface Links {
         /** A request that a client of a node without a store has for a service. */
         public static Delivery forServices(String account, Message message) {
             return new Delivery(account, message.subject(), false, List.of(SERVICES), 0, message);
+        }
+
+        /** A consumer's message shows the subject that it was stored under. */
+        public boolean isOfConsumer() {
+            return !message.subject().equals(to);
         }
 
         boolean isForStreams() {

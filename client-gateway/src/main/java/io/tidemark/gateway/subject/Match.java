@@ -1,9 +1,11 @@
 package io.tidemark.gateway.subject;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The receivers of messages on one subject. Immutable. */
@@ -59,6 +61,16 @@ final class Match {
     /** True where a subscriber on any node or a stream gets it. */
     boolean isTaken() {
         return hasSubscribers() || !streams.isEmpty() || crossings.length > 0;
+    }
+
+    /** The other nodes with subscribers of any kind, some of them more than once. */
+    Stream<String> nodes() {
+        return Stream.concat(
+                Arrays.stream(plainNodes),
+                Arrays.stream(queues)
+                        .flatMap(queue -> Arrays.stream(queue.members))
+                        .filter(RemoteInterest.class::isInstance)
+                        .map(member -> ((RemoteInterest) member).node()));
     }
 
     /** Null where nobody is in it. */

@@ -44,6 +44,11 @@ public final class SubjectOutbox implements Outbox {
     }
 
     @Override
+    public boolean hasRoom(String account, String subject) {
+        return router.audience().hasRoom(account, subject);
+    }
+
+    @Override
     public void publish(String account, String subject, Bytes headers, Bytes payload) {
         router.send(account, new Message(subject, "", headers, payload));
     }

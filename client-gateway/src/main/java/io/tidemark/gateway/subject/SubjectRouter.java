@@ -456,6 +456,10 @@ public final class SubjectRouter {
         return audience;
     }
 
+    Links links() {
+        return interest.links();
+    }
+
     /** Whether a link to another node is up. */
     public boolean hasOtherNodes() {
         return interest.links().isAnyUp();

@@ -43,7 +43,7 @@ final class InboundLinkTest {
     private final RecordingLine line = new RecordingLine();
     private final List<String> told = new ArrayList<>();
     private Bytes answer = Bytes.EMPTY;
-    private final InboundLink link = new InboundLink(line, new RecordingEvents());
+    private final InboundLink link = new InboundLink(line, new HeapBudget(1 << 20).links(), new RecordingEvents());
 
     @Test
     void whatArrivesAfterTheCloseIsNotTaken() {

@@ -72,7 +72,8 @@ final class LinkTableTest {
 
     private void dial(LinkTable table, LinkPort port, long afterNanos) {
         table.dial(System.nanoTime() + afterNanos, address -> {
-            OutboundLink link = new OutboundLink(address, port, 0, new SilentLinkEvents());
+            OutboundLink link =
+                    new OutboundLink(address, port, new HeapBudget(1 << 20).links(), 0, new SilentLinkEvents());
             links.add(link);
             return link;
         });

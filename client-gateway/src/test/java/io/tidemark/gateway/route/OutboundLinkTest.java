@@ -3,6 +3,7 @@ package io.tidemark.gateway.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.raft.ClusterSecret;
@@ -18,7 +19,8 @@ class OutboundLinkTest {
         RouteConfig config =
                 new RouteConfig("c", "127.0.0.1", -1, List.of(), ClusterSecret.of("c", List.of()), null, false);
         try (LinkPort port = new LinkPort(config)) {
-            OutboundLink link = new OutboundLink("127.0.0.1:1", port, 0, new SilentLinkEvents());
+            OutboundLink link =
+                    new OutboundLink("127.0.0.1:1", port, new HeapBudget(1 << 20).links(), 0, new SilentLinkEvents());
 
             assertThatThrownBy(
                             () -> link.call(RouteService.Kind.STREAM, TOO_LARGE).join())

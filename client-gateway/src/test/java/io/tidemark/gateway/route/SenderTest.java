@@ -2,6 +2,7 @@ package io.tidemark.gateway.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.RouteItem;
 import io.tidemark.gateway.subject.Congestion;
 import io.tidemark.gateway.subject.Links.Delivery;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class SenderTest {
     private final List<Bytes> frames = new ArrayList<>();
     private boolean isReady = true;
-    private final Sender sender = new Sender(Runnable::run, () -> isReady, frames::add);
+    private final HeapBudget.Share memory = new HeapBudget(128 << 20).links();
+    private final Sender sender = new Sender(memory, Runnable::run, () -> isReady, frames::add);
 
     @BeforeEach
     void forgetOtherTests() {
@@ -95,9 +97,43 @@ class SenderTest {
             taken++;
         }
 
-        assertThat(taken).isBetween(64, 200);
+        assertThat(taken).isEqualTo(34);
         assertThat(sender.takeDropped()).isEqualTo(1);
         assertThat(sender.takeDropped()).isZero();
+    }
+
+    @Test
+    void whatWaitsCountsInTheNodesMemoryAndAFullShareSparesLinksThatKeepUp() {
+        isReady = false;
+        sender.send(delivery(1_000_000));
+        assertThat(memory.heldBytes()).isEqualTo(sender.queuedBytes());
+
+        memory.add(1 << 30);
+        assertThat(sender.send(delivery(1_000_000))).isTrue();
+
+        sender.close();
+        assertThat(memory.heldBytes()).isEqualTo(1 << 30);
+    }
+
+    @Test
+    void consumersHaveATurnOnALinkThatPublishersHaveFilled() {
+        Delivery stored = new Delivery(
+                "A", "inbox", true, List.of(), 0, delivery(1_000_000).message());
+        isReady = false;
+        while (Congestion.takeFull().isEmpty()) {
+            sender.send(delivery(1_000_000));
+        }
+
+        int taken = 0;
+        while (sender.hasRoomForConsumers()) {
+            assertThat(sender.send(stored)).isTrue();
+            taken++;
+        }
+        assertThat(taken).isEqualTo(5);
+
+        isReady = true;
+        sender.resume();
+        assertThat(sender.hasRoomForConsumers()).isTrue();
     }
 
     @Test

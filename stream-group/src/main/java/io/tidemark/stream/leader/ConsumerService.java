@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 abstract class ConsumerService {
     private static final int MAX_PER_RUN = 1024;
     private static final long UNFINISHED_RETRY_NANOS = 50_000_000L;
+
+    /** A consumer whose way to its clients is full looks again after so long. */
+    private static final long ROOM_RETRY_NANOS = 5_000_000L;
     /** A change of interest may be missed; a push consumer without listeners looks again after so long. */
     private static final long INTEREST_CHECK_NANOS = 2_000_000_000L;
 
@@ -346,6 +349,10 @@ abstract class ConsumerService {
     }
 
     private boolean step(RunView view, long nowNanos) {
+        if (push == null ? !pulls.findRoom() : !scope.outbox().hasRoom(scope.account(), push.subject)) {
+            waitsUntil(nowNanos + ROOM_RETRY_NANOS, nowNanos);
+            return false;
+        }
         boolean isDoomed = hasTaker() && !scope.blocks().awaitsRepair(view) && source.isNextDoomed(view);
         // An ack may make room for a doomed message, which would then stay for ever behind its consumer.
         if (isDoomed ? scope.retainsByAcks() : scope.blocks().awaitsRepair(view)) {

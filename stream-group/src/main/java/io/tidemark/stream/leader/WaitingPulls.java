@@ -176,6 +176,23 @@ final class WaitingPulls {
                 : preferred(pending, ackPending, nowNanos);
     }
 
+    /**
+     * Lets requests go ahead of those whose way is full. Returns false where the next message would take a full way all the same:
+     * a priority policy knows no turns.
+     */
+    boolean findRoom() {
+        if (config.priority().policy() != PriorityPolicy.NONE) {
+            return waiting.stream().allMatch(request -> outbox.hasRoom(account, request.reply));
+        }
+        for (int left = waiting.size(); left > 0; left--) {
+            if (outbox.hasRoom(account, waiting.getFirst().reply)) {
+                return true;
+            }
+            waiting.addLast(waiting.removeFirst());
+        }
+        return waiting.isEmpty();
+    }
+
     private @Nullable PullRequest preferred(long pending, long ackPending, long nowNanos) {
         PullRequest best = null;
         for (PullRequest request : waiting.toArray(new PullRequest[0])) {

@@ -161,4 +161,32 @@ final class PullLimitsTest {
 
         assertThat(stream.taken()).containsExactly("here: s.a#1 x1");
     }
+
+    @Test
+    void aRequestBehindAFullLinkWaitsAndOthersAreServed() {
+        stream.consumer(pull("c").build());
+        stream.outbox.full.add("far");
+        stream.pull("c", "far", 5);
+        stream.pull("c", "near", 1);
+        stream.publish("s.a", "s.a");
+        assertThat(stream.taken()).containsExactly("near: s.a#1 x1");
+
+        stream.outbox.full.clear();
+        stream.pass(SECOND / 100);
+
+        assertThat(stream.taken()).containsExactly("far: s.a#2 x1");
+    }
+
+    @Test
+    void aPushConsumerWaitsForRoomOnItsLink() {
+        stream.consumer(push("p", "far").build());
+        stream.outbox.full.add("far");
+        stream.publish("s.a");
+        assertThat(stream.taken()).isEmpty();
+
+        stream.outbox.full.clear();
+        stream.pass(SECOND / 100);
+
+        assertThat(stream.taken()).containsExactly("far: s.a#1 x1");
+    }
 }

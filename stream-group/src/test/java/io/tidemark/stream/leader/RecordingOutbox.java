@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordingOutbox implements Outbox {
     final List<Sent> sent = new ArrayList<>();
     final Set<String> silent = new HashSet<>();
+    final Set<String> full = new HashSet<>();
 
     /** A message on its way to a client. */
     record Sent(String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
@@ -68,6 +69,11 @@ final class RecordingOutbox implements Outbox {
     @Override
     public boolean hasInterest(String account, String subject, @Nullable String queue) {
         return !silent.contains(subject);
+    }
+
+    @Override
+    public boolean hasRoom(String account, String subject) {
+        return !full.contains(subject);
     }
 
     @Override
