@@ -112,6 +112,8 @@ public final class Scenarios {
         all.add(warm("create-streams-r1", "create-streams on one node", 1, 4000, Creation.STREAMS));
         all.add(warm("create-consumers-r1", "create-consumers on one node", 1, 1000, Creation.CONSUMERS));
         all.add(warm("bucket-life-among", "bucket-life, among 16 other streams", 3, 8000, BucketLives::amongOthers));
+        all.add(cold("crowd", "10,000 clients with 100 subjects each come, stay and leave", 3, 20, Crowd.of(false)));
+        all.add(cold("crowd-alike", "crowd, all with the same subjects", 3, 20, Crowd.of(true)));
         all.add(cold("idle-1", "an empty R3 stream that nobody uses", 3, 2000, new Idle(1)));
         all.add(cold("idle-10", "10 empty R3 streams that nobody uses", 3, 2000, new Idle(10)));
         return List.copyOf(all);

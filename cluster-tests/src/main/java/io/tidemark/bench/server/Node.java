@@ -2,8 +2,13 @@ package io.tidemark.bench.server;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +56,16 @@ public final class Node {
         return port;
     }
 
-    int monitorPort() {
-        return monitorPort;
+    /** A monitoring page; {@code path} has no leading slash. Fails unless its status is 200. */
+    public String page(String path, Duration patience) throws IOException {
+        URLConnection connection = URI.create("http://127.0.0.1:" + monitorPort + "/" + path)
+                .toURL()
+                .openConnection();
+        connection.setConnectTimeout((int) patience.toMillis());
+        connection.setReadTimeout((int) patience.toMillis());
+        try (InputStream body = connection.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     public long pid() {

@@ -1,10 +1,7 @@
 package io.tidemark.bench.server;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,7 +14,7 @@ import java.util.regex.Pattern;
 public record RaftState(long entries, long terms) {
     private static final Pattern COMMITTED = Pattern.compile("\"committed\"\\s*:\\s*(\\d+)");
     private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
-    private static final int TIMEOUT_MILLIS = 5000;
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /** The state of the nodes that run; zeros where there are no groups. */
     public static RaftState of(Cluster cluster) {
@@ -33,14 +30,7 @@ public record RaftState(long entries, long terms) {
     /** Empty where a node has no groups, or doesn't answer. */
     private static String page(Node node) {
         try {
-            URLConnection connection = URI.create("http://127.0.0.1:" + node.monitorPort() + "/raftz?acc=$G")
-                    .toURL()
-                    .openConnection();
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
-            try (InputStream body = connection.getInputStream()) {
-                return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            }
+            return node.page("raftz?acc=$G", PATIENCE);
         } catch (IOException noGroups) {
             return "";
         }
