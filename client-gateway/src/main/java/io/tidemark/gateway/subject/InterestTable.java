@@ -81,7 +81,7 @@ final class InterestTable {
 
     void subscribe(String account, Subscription subscription) {
         AccountSubjects subjects = account(account);
-        subjects.interest().add(subscription.subject(), subscription);
+        subjects.interest().join(subscription.subject(), subscription);
         count(kind(account, subscription), 1);
         subjects.changed(subscription.subject(), subscription.queue());
     }
@@ -89,7 +89,7 @@ final class InterestTable {
     /** Nothing happens where the subscription isn't there any more. */
     void unsubscribe(String account, Subscription subscription) {
         AccountSubjects subjects = account(account);
-        if (subjects.interest().remove(subscription.subject(), other -> other == subscription) != null) {
+        if (subjects.interest().leave(subscription.subject(), subscription)) {
             count(kind(account, subscription), -1);
             subjects.changed(subscription.subject(), subscription.queue());
         }

@@ -50,6 +50,15 @@ final class Match {
         return streams;
     }
 
+    /** How many subscriptions and members of queue groups it lists. */
+    int subscribers() {
+        int count = plain.length;
+        for (QueueGroup queue : queues) {
+            count += queue.members.length;
+        }
+        return count;
+    }
+
     boolean hasSubscribers() {
         return hasPlainSubscribers() || queues.length > 0;
     }

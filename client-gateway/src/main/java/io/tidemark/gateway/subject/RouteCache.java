@@ -8,8 +8,12 @@ import org.jspecify.annotations.Nullable;
 public final class RouteCache {
     private static final int MAX_SUBJECTS = 8192;
 
+    /** Each match lists its subscribers, and thousands may listen to one wildcard. */
+    private static final int MAX_SUBSCRIBERS = 250_000;
+
     final AccountSubjects account;
     private final Map<String, Match> bySubject = new HashMap<>();
+    private int subscribers;
     private long interestGeneration = -1;
     private long streamsGeneration = -1;
     private String lastSubject = "";
@@ -32,7 +36,7 @@ public final class RouteCache {
         long interest = account.interest().generation();
         long streams = router.streams().generation();
         if (interest != interestGeneration || streams != streamsGeneration) {
-            bySubject.clear();
+            clear();
             last = null;
             inboxes.forget();
             acks.forget();
@@ -68,11 +72,17 @@ public final class RouteCache {
         Match match = bySubject.get(subject);
         if (match == null) {
             match = router.match(account, subject);
-            if (bySubject.size() >= MAX_SUBJECTS) {
-                bySubject.clear();
+            if (bySubject.size() >= MAX_SUBJECTS || subscribers >= MAX_SUBSCRIBERS) {
+                clear();
             }
+            subscribers += match.subscribers();
             bySubject.put(subject, match);
         }
         return match;
+    }
+
+    private void clear() {
+        bySubject.clear();
+        subscribers = 0;
     }
 }

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubjectTree<V> {
     private static final Object[] NONE = new Object[0];
+
+    /** Beyond so many values under one subject, copying them all for each change costs more than a set does. */
+    private static final int FEW = 32;
 
     private final Node root = new Node();
     private volatile long generation;
@@ -33,12 +38,39 @@ final class SubjectTree<V> {
     }
 
     synchronized void add(String subject, V value) {
+        append(grow(subject), value);
+    }
+
+    /** Adds one of very many, perhaps: it is found as the others are, but can't be replaced, and goes by {@link #leave}. */
+    synchronized void join(String subject, V value) {
+        Node node = grow(subject);
+        if (node.values.length < FEW) {
+            append(node, value);
+            return;
+        }
+        if (node.crowd.isEmpty()) {
+            node.crowd = ConcurrentHashMap.newKeySet();
+        }
+        node.crowd.add(value);
+        changed(1);
+    }
+
+    /** Removes what has joined; false where it isn't there. */
+    synchronized boolean leave(String subject, V value) {
+        return remove(root, subject, 0, node -> node.leaves(value) ? value : removeValue(node, value::equals)) != null;
+    }
+
+    private Node grow(String subject) {
         Node node = root;
         for (int from = 0; from <= subject.length(); ) {
             int end = tokenEnd(subject, from);
             node = node.grow(subject.substring(from, end));
             from = end + 1;
         }
+        return node;
+    }
+
+    private void append(Node node, V value) {
         Object[] old = node.values;
         Object[] grown = java.util.Arrays.copyOf(old, old.length + 1);
         grown[old.length] = value;
@@ -67,7 +99,7 @@ final class SubjectTree<V> {
     /** True where a value stands under exactly this subject. */
     boolean holds(String subject) {
         Node node = find(subject);
-        return node != null && node.values.length > 0;
+        return node != null && node.hasValues();
     }
 
     /** True where a value under exactly this subject passes: they are shown until one does. */
@@ -79,7 +111,7 @@ final class SubjectTree<V> {
                 return true;
             }
         }
-        return false;
+        return node != null && node.crowd.stream().anyMatch(value -> which.test((V) value));
     }
 
     /** Shows all that there is, with the subject that it stands under. */
@@ -87,11 +119,8 @@ final class SubjectTree<V> {
         each(root, "", found);
     }
 
-    @SuppressWarnings("unchecked")
     private void each(Node node, String subject, BiConsumer<String, ? super V> found) {
-        for (Object value : node.values) {
-            found.accept(subject, (V) value);
-        }
+        show(node, value -> found.accept(subject, value));
         String prefix = subject.isEmpty() ? "" : subject + ".";
         Node any = node.any;
         if (any != null) {
@@ -156,11 +185,7 @@ final class SubjectTree<V> {
 
     /** Removes the first value under exactly this subject that passes; null where there is none. */
     synchronized @Nullable V remove(String subject, Predicate<? super V> which) {
-        @Nullable V removed = remove(root, subject, 0, which);
-        if (removed != null) {
-            changed(-1);
-        }
-        return removed;
+        return remove(root, subject, 0, node -> removeValue(node, which));
     }
 
     /** Shows every value whose subject covers the literal one; a subject with an empty token is covered by none. */
@@ -198,9 +223,14 @@ final class SubjectTree<V> {
         generation++;
     }
 
-    private @Nullable V remove(Node node, String subject, int from, Predicate<? super V> which) {
+    /** {@code removal} takes a value from the subject's node, or none. */
+    private @Nullable V remove(Node node, String subject, int from, Function<Node, @Nullable V> removal) {
         if (from > subject.length()) {
-            return removeValue(node, which);
+            V removed = removal.apply(node);
+            if (removed != null) {
+                changed(-1);
+            }
+            return removed;
         }
         int end = tokenEnd(subject, from);
         String token = subject.substring(from, end);
@@ -208,7 +238,7 @@ final class SubjectTree<V> {
         if (child == null) {
             return null;
         }
-        V removed = remove(child, subject, end + 1, which);
+        V removed = remove(child, subject, end + 1, removal);
         if (child.isEmpty()) {
             node.drop(token);
         }
@@ -261,6 +291,10 @@ final class SubjectTree<V> {
         for (Object value : node.values) {
             found.accept((V) value);
         }
+        Set<Object> crowd = node.crowd;
+        if (!crowd.isEmpty()) {
+            crowd.forEach(value -> found.accept((V) value));
+        }
     }
 
     private static int tokenEnd(String subject, int from) {
@@ -281,6 +315,21 @@ final class SubjectTree<V> {
         private volatile @Nullable Node any;
         private volatile @Nullable Node rest;
         private volatile Object[] values = NONE;
+
+        /** Those that joined when the values were many. */
+        private volatile Set<Object> crowd = Set.of();
+
+        boolean leaves(Object value) {
+            boolean hasLeft = !crowd.isEmpty() && crowd.remove(value);
+            if (hasLeft && crowd.isEmpty()) {
+                crowd = Set.of();
+            }
+            return hasLeft;
+        }
+
+        boolean hasValues() {
+            return values.length > 0 || !crowd.isEmpty();
+        }
 
         @Nullable
         Node child(String token) {
@@ -313,7 +362,7 @@ final class SubjectTree<V> {
         }
 
         boolean isEmpty() {
-            return values.length == 0 && children.isEmpty() && any == null && rest == null;
+            return !hasValues() && children.isEmpty() && any == null && rest == null;
         }
     }
 }

@@ -68,6 +68,22 @@ class RouteCacheTest {
         assertThat(subscribersOf("$JS.ACK.s.c.2.6.7.1700000000")).isEmpty();
     }
 
+    @Test
+    void fewMatchesAreKeptWhereEachListsThousands() {
+        for (int i = 0; i < 5000; i++) {
+            subscribe("events.*");
+        }
+        Match first = router.match(cache, "events.0");
+        router.match(cache, "events.1");
+        assertThat(router.match(cache, "events.0")).isSameAs(first);
+
+        for (int i = 2; i < 60; i++) {
+            router.match(cache, "events." + i);
+        }
+
+        assertThat(router.match(cache, "events.0")).isNotSameAs(first);
+    }
+
     private List<String> subscribersOf(String subject) {
         return Arrays.stream(router.match(cache, subject).plain)
                 .map(Subscription::subject)

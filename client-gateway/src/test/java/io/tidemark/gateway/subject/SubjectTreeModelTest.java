@@ -6,7 +6,9 @@ import io.tidemark.stream.model.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -129,5 +131,27 @@ class SubjectTreeModelTest {
                             .filter(subject -> new Subject(pattern).overlaps(new Subject(subject)))
                             .toList());
         }
+    }
+
+    /** Copying them all for each change would take minutes. */
+    @Test
+    @Timeout(30)
+    void veryManyComeAndGoUnderOneSubject() {
+        SubjectTree<Integer> tree = new SubjectTree<>();
+        int count = 500_000;
+        IntStream.range(0, count).forEach(value -> tree.join("a.*", value));
+        assertThat(IntStream.range(0, count - 2).allMatch(value -> tree.leave("a.*", value)))
+                .isTrue();
+
+        List<Integer> found = new ArrayList<>();
+        tree.match("a.b", found::add);
+        assertThat(found).containsExactlyInAnyOrder(count - 2, count - 1);
+        assertThat(tree.holds("a.*")).isTrue();
+        assertThat(tree.anyAt("a.*", value -> value == count - 1)).isTrue();
+        assertThat(tree.leave("a.*", 0)).isFalse();
+
+        found.forEach(value -> tree.leave("a.*", value));
+        assertThat(tree.holds("a.*")).isFalse();
+        assertThat(tree.size()).isZero();
     }
 }
