@@ -98,6 +98,24 @@ class LeavingNodeTest {
     }
 
     @Test
+    void aRunOfMessagesFromAnotherNodeIsAsEachAloneWouldBe() throws IOException {
+        RawClient counting = staying.client();
+        counting.send("SUB few 1\r\nUNSUB 1 2\r\n");
+        Conditions.until("it is known", () -> leaving.get().outbox().hasInterest("$G", "few", null));
+
+        leaving.client()
+                .send(
+                        "PUB few 0\r\n\r\n".repeat(4)
+                                + "PUB ask 1\r\na\r\nPUB ask re 1\r\nb\r\nHPUB ask re 12 13\r\nNATS/1.0\r\n\r\nc\r\nPUB ask \u00e8 0\r\n\r\n");
+
+        assertThat(service.lines(10))
+                .isEqualTo(
+                        "MSG ask 1 1\r\na\r\nMSG ask 1 re 1\r\nb\r\nHMSG ask 1 re 12 13\r\nNATS/1.0\r\n\r\nc\r\nMSG ask 1 \u00e8 0\r\n\r\n");
+        assertThat(counting.barrier()).isEqualTo("MSG few 1 0\r\n\r\n".repeat(2));
+        assertThat(staying.get().sessions().traffic().messagesOut()).isEqualTo(6);
+    }
+
+    @Test
     void whatWaitsInALinkLeavesBeforeItCloses() {
         Bytes payload = Bytes.wrap(new byte[100_000]);
         for (int i = 0; i < 200; i++) {

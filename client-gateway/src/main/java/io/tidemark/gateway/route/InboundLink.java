@@ -12,6 +12,7 @@ import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.Congestion;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.RouteCache;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
@@ -46,6 +47,9 @@ final class InboundLink implements Line.End, Wire.Reader {
         void interestComplete(InboundLink link);
 
         void message(RouteCache cache, Delivery delivery);
+
+        /** More messages to the subject may follow: what isn't taken comes by {@link #message}. */
+        void run(RouteCache cache, String to, MessageRun run);
 
         RouteCache cacheFor(String account);
 
@@ -133,16 +137,19 @@ final class InboundLink implements Line.End, Wire.Reader {
     }
 
     @Override
-    public void message(Delivery delivery) {
+    public void message(Delivery delivery, Followers followers) {
         if (theirs != null) {
             RouteCache cache = caches.get(delivery.account());
             if (cache == null) {
                 cache = events.cacheFor(delivery.account());
                 caches.put(delivery.account(), cache);
             }
-            messages++;
-            messageBytes += delivery.message().size();
             events.message(cache, delivery);
+            if (followers.mayFollow()) {
+                events.run(cache, delivery.to(), followers);
+            }
+            messages += 1 + followers.takenMessages();
+            messageBytes += delivery.message().size() + followers.takenBytes();
             if (Congestion.takeSlow()) {
                 tellSlow(delivery);
             }

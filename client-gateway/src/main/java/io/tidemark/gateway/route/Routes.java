@@ -8,6 +8,7 @@ import io.tidemark.gateway.subject.Links;
 import io.tidemark.gateway.subject.LocalInterest;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.meta.MetaLink;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.meta.founding.Neighbours;
@@ -415,6 +416,11 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         @Override
         public void message(RouteCache cache, Delivery delivery) {
             router.deliver(cache, delivery);
+        }
+
+        @Override
+        public void run(RouteCache cache, String to, MessageRun run) {
+            router.deliver(cache, to, run);
         }
 
         @Override

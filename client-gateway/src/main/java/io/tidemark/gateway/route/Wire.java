@@ -33,10 +33,13 @@ final class Wire {
     static final int MAX_BODY_BYTES = MAX_FRAME_BYTES - (1 << 20);
 
     private static final int ITEM = 1;
-    private static final int MESSAGE = 2;
+    static final int MESSAGE = 2;
     private static final int CALL = 3;
     private static final int REPLY = 4;
     private static final int LENGTH_BYTES = 4;
+
+    /** An item's kind and length. */
+    static final int HEAD_BYTES = 1 + LENGTH_BYTES;
 
     private Wire() {}
 
@@ -44,7 +47,8 @@ final class Wire {
     interface Reader {
         void item(RouteItem item);
 
-        default void message(Delivery delivery) {}
+        /** What it takes of {@code followers} isn't shown again. */
+        default void message(Delivery delivery, Followers followers) {}
 
         default void call(long id, int service, Bytes request) {}
 
@@ -90,12 +94,19 @@ final class Wire {
     /** Shows a frame's items until {@code isOver}. Throws {@link IllegalArgumentException} where it can't be read. */
     static void read(Bytes frame, Texts texts, Reader reader, BooleanSupplier isOver) {
         BytesReader in = new BytesReader(frame);
+        Followers followers = new Followers(frame);
         while (in.remaining() > 0 && !isOver.getAsBoolean()) {
             int kind = in.u8();
-            BytesReader body = new BytesReader(in.bytes(in.i32()));
+            Bytes item = in.bytes(in.i32());
+            BytesReader body = new BytesReader(item);
             switch (kind) {
                 case ITEM -> reader.item(parse(body.rest()));
-                case MESSAGE -> reader.message(delivery(body, texts));
+                case MESSAGE -> {
+                    Delivery delivery = delivery(body, texts);
+                    followers.follow(item);
+                    reader.message(delivery, followers);
+                    in.bytes(followers.takenOfFrame());
+                }
                 case CALL -> reader.call(body.varint(), body.u8(), body.rest());
                 case REPLY -> reader.reply(body.varint(), body.u8(), body.rest());
                 default -> throw new IllegalArgumentException("unknown kind of item " + kind);

@@ -17,6 +17,7 @@ import io.tidemark.gateway.subject.Receiver;
 import io.tidemark.gateway.subject.StandIn;
 import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.gateway.wire.NatsDecoder;
 import io.tidemark.gateway.wire.ProtocolError;
 import io.tidemark.gateway.wire.ServerInfo;
@@ -479,6 +480,31 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         }
         react(fill);
         return true;
+    }
+
+    /** Takes none where each message has to be looked at. */
+    @Override
+    public void take(Subscription subscription, MessageRun run) {
+        if (trace.isOn()
+                || client.replies() != Replies.NONE
+                || !client.options().delivery().headers()) {
+            return;
+        }
+        Fill fill = Fill.FINE;
+        News news = News.NONE;
+        synchronized (output) {
+            long before = subscription.delivered();
+            while (!output.isShut() && !subscription.isOver() && subscription.max() == 0 && run.next()) {
+                subscription.count();
+                fill = output.message(run, subscription.sid());
+                stats.out(run.headers().size() + run.payload().size());
+            }
+            if (subscription.delivered() > before) {
+                news = output.news();
+            }
+        }
+        loop.flushSoon(output, news);
+        react(fill);
     }
 
     private void react(Fill fill) {

@@ -6,6 +6,7 @@ import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.memory.SharedArrays;
 import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.gateway.wire.NatsEncoder;
 import io.tidemark.gateway.wire.WireText;
 import io.tidemark.storage.Bytes;
@@ -130,6 +131,14 @@ final class SessionOutput {
         payloads.hold(payload.array());
         NatsEncoder.lineEnd(pieces.open());
         return added(head + payload.size() + pieces.open().size());
+    }
+
+    /** The same for the small message that the run is at. */
+    Fill message(MessageRun run, Bytes sid) {
+        BytesWriter out = pieces.open();
+        int before = out.size();
+        NatsEncoder.message(out, run, sid);
+        return added(out.size() - before);
     }
 
     /** What the event loop has to hear of the last appends, for {@link GatewayLoop#flushSoon}. Call under the lock. */

@@ -73,6 +73,11 @@ public final class MessageTrace {
         }
     }
 
+    /** False where a message with these headers certainly isn't traced. */
+    public static boolean isAsked(Bytes headers) {
+        return !headers.isEmpty() && NatsHeaders.find(headers, DESTINATION).isPresent();
+    }
+
     /** Null where nobody asks. */
     public static @Nullable MessageTrace of(Message message, String account, Connection from) {
         String wanted = message.headers().isEmpty()

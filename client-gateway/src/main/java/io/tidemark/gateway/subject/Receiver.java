@@ -1,5 +1,7 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.wire.MessageRun;
+
 /** A subscriber: a client's session, or something in the node itself. All of it may be called on any thread. */
 public interface Receiver {
     /** Gives it a message for one of its subscriptions; false where that is over, and somebody else may have it. */
@@ -9,6 +11,9 @@ public interface Receiver {
     default boolean deliver(Subscription subscription, String to, Message message) {
         return deliver(subscription, message);
     }
+
+    /** Takes as many of the run's messages as it can at once; the others are delivered one by one. */
+    default void take(Subscription subscription, MessageRun run) {}
 
     /** What monitoring calls it. */
     default MessageTrace.Connection connection() {

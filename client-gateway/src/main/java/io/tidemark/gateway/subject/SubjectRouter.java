@@ -5,6 +5,7 @@ import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.AccountWays.Way;
 import io.tidemark.gateway.subject.Deliveries.Asked;
 import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
@@ -434,6 +435,17 @@ public final class SubjectRouter {
             }
         } else if (!intoStore.test(delivery)) {
             Congestion.slow();
+        }
+    }
+
+    /** Offers what another node sent for plain subscribers to the one that the subject has; where it has several, to none. */
+    public void deliver(RouteCache cache, String to, MessageRun run) {
+        Match match = match(cache, to);
+        if (match.plain.length == 1 && match.leafs.length == 0) {
+            Subscription only = match.plain[0];
+            if (only.receiver().maySee(only, to)) {
+                only.receiver().take(only, run);
+            }
         }
     }
 

@@ -64,7 +64,26 @@ public final class NatsEncoder {
             WireText.write(out, reply);
             out.u8(' ');
         }
-        if (withHeaders) {
+        sizesAndHeaders(out, headers, payloadSize);
+    }
+
+    /** MSG or HMSG of the message that the run is at. */
+    public static void message(BytesWriter out, MessageRun run, Bytes sid) {
+        Bytes reply = run.reply();
+        Bytes headers = run.headers();
+        Bytes payload = run.payload();
+        constant(out, headers.isEmpty() ? MSG : HMSG);
+        out.bytes(run.subject()).u8(' ').bytes(sid).u8(' ');
+        if (!reply.isEmpty()) {
+            out.bytes(reply).u8(' ');
+        }
+        sizesAndHeaders(out, headers, payload.size());
+        out.bytes(payload);
+        lineEnd(out);
+    }
+
+    private static void sizesAndHeaders(BytesWriter out, Bytes headers, int payloadSize) {
+        if (!headers.isEmpty()) {
             size(out, headers.size());
             out.u8(' ');
         }

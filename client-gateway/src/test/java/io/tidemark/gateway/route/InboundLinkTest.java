@@ -10,6 +10,7 @@ import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.meta.founding.Announcement;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
@@ -135,6 +136,11 @@ final class InboundLinkTest {
         @Override
         public void message(RouteCache cache, Delivery delivery) {
             told.add("message " + delivery.to());
+        }
+
+        @Override
+        public void run(RouteCache cache, String to, MessageRun run) {
+            told.add("run " + to);
         }
 
         @Override

@@ -181,7 +181,7 @@ class SenderTest {
                         }
 
                         @Override
-                        public void message(Delivery delivery) {
+                        public void message(Delivery delivery, Followers followers) {
                             received.add(delivery);
                         }
                     },

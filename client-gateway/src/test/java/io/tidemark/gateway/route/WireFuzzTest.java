@@ -1,5 +1,7 @@
 package io.tidemark.gateway.route;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.gateway.Fuzz;
 import io.tidemark.gateway.route.proto.InterestChange;
 import io.tidemark.gateway.route.proto.RouteItem;
@@ -7,6 +9,7 @@ import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Timeout;
@@ -36,13 +39,27 @@ class WireFuzzTest {
                 frame(Wire.item(interest)),
                 frame(Wire.call(7, 1, Bytes.utf8("request"))),
                 frame(out -> new Wire.Encoder()
-                        .write(out, new Delivery("A", "a.b", true, List.of("q"), 1, message, "edge"))));
+                        .write(out, new Delivery("A", "a.b", true, List.of("q"), 1, message, "edge"))),
+                frame(out -> Collections.nCopies(3, new Delivery("A", "in", true, List.of(), 0, message))
+                        .forEach(one -> new Wire.Encoder().write(out, one))));
         Fuzz.damage(seed, samples, 100_000, input -> {
             try {
-                Wire.read(Bytes.wrap(input), new Wire.Texts(), item -> {}, () -> false);
+                Wire.read(Bytes.wrap(input), new Wire.Texts(), new TakingRuns(), () -> false);
             } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException refused) {
                 // The link ends with it.
             }
         });
+    }
+
+    private static final class TakingRuns implements Wire.Reader {
+        @Override
+        public void item(RouteItem item) {}
+
+        @Override
+        public void message(Delivery first, Followers run) {
+            while (run.next()) {
+                assertThat(run.subject().isEmpty()).isFalse();
+            }
+        }
     }
 }
