@@ -8,7 +8,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.gateway.door.Sockets;
 import io.tidemark.storage.DaemonThreads;
@@ -29,10 +28,9 @@ final class LinkPort implements AutoCloseable {
 
     private final RouteConfig config;
     private final LinkProofs proofs;
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
+    private final EventLoopGroup loops = Sockets.loops(
             Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
-            DaemonThreads.named("route"),
-            Sockets.ioHandler());
+            DaemonThreads.named("route"));
 
     private volatile @Nullable Server server;
 

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.gateway.access.Authenticator;
@@ -69,8 +68,7 @@ public final class ClientListener implements AutoCloseable {
         LongSupplier nanoTime = System::nanoTime;
         this.setup =
                 new SessionSetup(settings, router, sessions, listener, memory, nanoTime, System::currentTimeMillis);
-        this.group = new MultiThreadIoEventLoopGroup(
-                eventLoops, new DefaultThreadFactory("gateway-loop", true), Sockets.ioHandler());
+        this.group = Sockets.loops(eventLoops, new DefaultThreadFactory("gateway-loop", true));
         for (EventExecutor executor : group) {
             GatewayLoop loop = new GatewayLoop(byNumber.size(), (EventLoop) executor, router);
             loops.put(executor, loop);

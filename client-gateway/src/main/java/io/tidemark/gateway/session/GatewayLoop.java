@@ -42,6 +42,7 @@ final class GatewayLoop implements LoopTasks {
     private List<SessionOutput> flushing = new ArrayList<>();
     private @Nullable AppendBatcher batcher;
     private final Relayed relayed;
+    private final Departures departures;
     private boolean flushScheduled;
     private boolean serviceOffered;
 
@@ -50,6 +51,7 @@ final class GatewayLoop implements LoopTasks {
         this.eventLoop = eventLoop;
         this.router = router;
         this.relayed = new Relayed(this, router);
+        this.departures = new Departures(this, router);
     }
 
     int number() {
@@ -58,6 +60,10 @@ final class GatewayLoop implements LoopTasks {
 
     EventLoop eventLoop() {
         return eventLoop;
+    }
+
+    Departures departures() {
+        return departures;
     }
 
     RouteCache cacheFor(String account) {

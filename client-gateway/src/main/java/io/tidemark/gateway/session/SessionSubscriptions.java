@@ -7,15 +7,12 @@ import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.stream.model.Subject;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** One client's subscriptions: SUB and UNSUB. Owned by its event loop, but for {@link #all}. */
 final class SessionSubscriptions {
-    /** So many subscriptions of a connection that ends are removed before others have their turn. */
-    private static final int REMOVED_AT_ONCE = 1000;
 
     private final Map<String, Subscription> bySid = new ConcurrentHashMap<>(2);
     private final Receiver receiver;
@@ -143,18 +140,9 @@ final class SessionSubscriptions {
         if (!bySid.isEmpty()) {
             List<Subscription> gone = List.copyOf(bySid.values());
             gone.forEach(this::end);
-            removeInSteps(client.routes().account(), gone.iterator());
+            loop.departures().add(client.routes().account(), gone);
 
             bySid.clear();
-        }
-    }
-
-    private void removeInSteps(String account, Iterator<Subscription> gone) {
-        for (int i = 0; i < REMOVED_AT_ONCE && gone.hasNext(); i++) {
-            setup.router().unsubscribe(account, gone.next());
-        }
-        if (gone.hasNext()) {
-            loop.execute(() -> removeInSteps(account, gone));
         }
     }
 }
