@@ -47,6 +47,9 @@ final class LinkTable {
     private final Map<String, OutboundLink> dialled = new HashMap<>();
 
     private final Map<String, OutboundLink> up = new TreeMap<>();
+    /** Links that come up once they have been told all interest; they hear of changes meanwhile. By node. */
+    private final Map<String, OutboundLink> briefed = new HashMap<>();
+
     private final Map<String, Announcement> announced = new HashMap<>();
     private final Set<InboundLink> inbound = new HashSet<>();
 
@@ -100,8 +103,9 @@ final class LinkTable {
     }
 
     synchronized void announce(LocalInterest changed) {
-        if (!up.isEmpty()) {
+        if (!up.isEmpty() || !briefed.isEmpty()) {
             RouteItem item = interest(changed);
+            briefed.values().forEach(link -> link.send(item));
             up.values().forEach(link -> link.send(item));
         }
         announcedChanges.incrementAndGet();
@@ -172,6 +176,7 @@ final class LinkTable {
             return "the nodes at " + String.join(", ", silent);
         }
         Set<String> unheard = new TreeSet<>(up.keySet());
+        unheard.addAll(briefed.keySet());
         informed.forEach(link ->
                 unheard.remove(Objects.requireNonNull(link.theirs()).id().node()));
         return unheard.isEmpty() ? "" : "the interest of " + String.join(", ", unheard);
@@ -250,20 +255,49 @@ final class LinkTable {
      * The node at the other end has said who it is. Returns false where nobody needs this link: another one is up, or it has
      * ended meanwhile.
      */
-    synchronized boolean hello(OutboundLink link, Announcement theirs) {
+    boolean hello(OutboundLink link, Announcement theirs) {
+        Standing standing = greet(link, theirs);
+        if (standing == Standing.NEW) {
+            // The lock is taken for each alone: there may be millions, and whoever subscribes needs it.
+            router.eachLocalInterest(kind -> tell(link, kind));
+            comeUp(link, theirs);
+        }
+        return standing != Standing.NEEDLESS;
+    }
+
+    private enum Standing {
+        NEEDLESS,
+        UNCHANGED,
+        NEW
+    }
+
+    private synchronized Standing greet(OutboundLink link, Announcement theirs) {
         if (dialled.get(link.address()) != link) {
-            return false;
+            return Standing.NEEDLESS;
         }
         String name = theirs.id().node();
         addresses.answered(link.address(), name);
         if (theirs.process().equals(process)) {
             addresses.isOwn(link.address());
-            return false;
+            return Standing.NEEDLESS;
         }
         note(theirs);
-        OutboundLink present = up.get(name);
+        OutboundLink present = up.getOrDefault(name, briefed.get(name));
         if (present == null && mine != null && LinkJudge.mayBeOne(mine, theirs)) {
-            router.eachLocalInterest(kind -> link.send(interest(kind)));
+            briefed.put(name, link);
+            return Standing.NEW;
+        }
+        return present == null || present == link ? Standing.UNCHANGED : Standing.NEEDLESS;
+    }
+
+    private synchronized void tell(OutboundLink link, LocalInterest kind) {
+        link.send(interest(kind));
+    }
+
+    /** Nothing happens where the link has ended meanwhile. */
+    private synchronized void comeUp(OutboundLink link, Announcement theirs) {
+        String name = theirs.id().node();
+        if (briefed.remove(name, link)) {
             if (!theirs.hasStore()) {
                 storeless.add(link);
                 router.eachStreamSubject(kind -> link.send(interest(kind)));
@@ -274,7 +308,6 @@ final class LinkTable {
             tellAcquaintances();
             link.send(INTEREST_COMPLETE);
         }
-        return present == null || present == link;
     }
 
     /** Under this lock. */
@@ -294,6 +327,7 @@ final class LinkTable {
         addresses.ended(link.address(), System.nanoTime());
         dialled.remove(link.address(), link);
         storeless.remove(link);
+        briefed.values().remove(link);
         Announcement theirs = link.theirs();
         if (theirs == null || !up.remove(theirs.id().node(), link)) {
             return null;
