@@ -9,6 +9,7 @@ import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.door.WebSocketSettings;
 import io.tidemark.gateway.door.WebSocketSettings.Cookies;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -26,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WebSocketDoorTest {
     private static final Cookies COOKIES = new Cookies("u", "p", "t", "j");
@@ -99,6 +102,28 @@ class WebSocketDoorTest {
         assertThat(connect("Origin", "https://app.example").socket).isNotNull();
         assertThat(connect().socket).isNotNull();
         assertThatThrownBy(() -> connect("Origin", "http://app.example")).isInstanceOf(CompletionException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "my_nats:80, http://my_nats, dGlkZW1hcmsgc2l4dGVlbg==, 13, 101 Switching Protocols",
+        "no host, http://my_nats, dGlkZW1hcmsgc2l4dGVlbg==, 13, 403 Forbidden",
+        "here, http://here, dGlkZW1hcmsgc2l4dGVlbg==, 8, 400 Bad Request",
+        "here, http://here, short, 13, 400 Bad Request"
+    })
+    void anUpgradeIsJudgedByItsHeaders(String host, String origin, String key, int version, String status)
+            throws IOException {
+        start(true, List.of(), AuthConfig.OPEN);
+        RawClient client = gateway.silent();
+
+        client.send("GET / HTTP/1.1\r\nHost: %s\r\nOrigin: %s\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                        .formatted(host, origin)
+                + "Sec-WebSocket-Key: %s\r\nSec-WebSocket-Version: %d\r\n\r\n".formatted(key, version));
+
+        assertThat(client.line()).isEqualTo("HTTP/1.1 " + status + "\r\n");
+        if (status.startsWith("4")) {
+            assertThat(client.rest()).contains("sec-websocket-version: 13\r\n").endsWith(status.substring(4) + "\n");
+        }
     }
 
     /** Keeps all that comes. */

@@ -1,9 +1,9 @@
 package io.tidemark.gateway.door;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Which web pages may connect. */
 final class OriginRule {
@@ -27,34 +27,30 @@ final class OriginRule {
         if (origin.isEmpty() || !sameOrigin && allowed.isEmpty()) {
             return true;
         }
-        Place page;
         try {
-            page = Place.of(origin);
+            Place page = Place.of(origin);
+            Place here = sameOrigin ? Place.of((encrypted ? "https://" : "http://") + host) : page;
+            return page.host().equals(here.host())
+                    && page.port() == here.port()
+                    && (allowed.isEmpty() || allowed.contains(page));
         } catch (IllegalArgumentException none) {
             return false;
         }
-        if (sameOrigin) {
-            Place here = Place.of((encrypted ? "https://" : "http://") + host);
-            if (!page.host().equals(here.host()) || page.port() != here.port()) {
-                return false;
-            }
-        }
-        return allowed.isEmpty() || allowed.contains(page);
     }
 
     private record Place(String scheme, String host, int port) {
+        /** {@code URI} knows no host with an underscore, as containers have them. */
+        private static final Pattern FORM =
+                Pattern.compile("([a-z][a-z0-9+.-]*)://(\\[[0-9a-f:.]+]|[\\w.-]+)(?::(\\d{1,5}))?(?:[/?#].*)?");
+
         static Place of(String text) {
-            try {
-                URI uri = new URI(text.toLowerCase(Locale.ROOT));
-                if (uri.getHost() != null && uri.getScheme() != null) {
-                    int port =
-                            uri.getPort() > 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
-                    return new Place(uri.getScheme(), uri.getHost(), port);
-                }
-            } catch (URISyntaxException bad) {
-                throw new IllegalArgumentException("not an origin: " + text, bad);
+            Matcher parts = FORM.matcher(text.toLowerCase(Locale.ROOT));
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("not an origin: " + text);
             }
-            throw new IllegalArgumentException("not an origin: " + text);
+            int usual = parts.group(1).equals("https") ? 443 : 80;
+            return new Place(
+                    parts.group(1), parts.group(2), parts.group(3) == null ? usual : Integer.parseInt(parts.group(3)));
         }
     }
 }

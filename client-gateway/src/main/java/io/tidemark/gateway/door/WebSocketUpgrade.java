@@ -21,7 +21,7 @@ import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtensionHandler;
 import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageDeflateServerExtensionHandshaker;
 import io.netty.handler.ssl.SslHandler;
@@ -32,10 +32,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The HTTP request that a WebSocket begins with. The session begins once it is answered. */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocketUpgrade.class);
+    private static final String VERSION = "13";
+    /** Sixteen bytes in Base64. */
+    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
+
     private static final int MAX_REQUEST_BYTES = 16 << 10;
     private static final int COMPRESSION_LEVEL = 1;
     /** Deflate makes at most 1032 bytes of one. */
@@ -70,12 +78,11 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         HttpHeaders headers = request.headers();
         boolean encrypted = context.pipeline().get(SslHandler.class) != null;
-        if (!request.decoderResult().isSuccess()) {
-            refuse(context, HttpResponseStatus.BAD_REQUEST, "invalid request");
-        } else if (!request.method().equals(HttpMethod.GET)) {
+        String fault = request.decoderResult().isSuccess() ? fault(headers) : "invalid request";
+        if (request.decoderResult().isSuccess() && !request.method().equals(HttpMethod.GET)) {
             refuse(context, HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
-        } else if (!headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)) {
-            refuse(context, HttpResponseStatus.BAD_REQUEST, "invalid value for header 'Upgrade'");
+        } else if (!fault.isEmpty()) {
+            refuse(context, HttpResponseStatus.BAD_REQUEST, fault);
         } else if (!origins.permits(
                 headers.get(HttpHeaderNames.ORIGIN, ""), headers.get(HttpHeaderNames.HOST, ""), encrypted)) {
             refuse(context, HttpResponseStatus.FORBIDDEN, "origin not allowed");
@@ -88,19 +95,29 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
         }
     }
 
-    private void upgrade(ChannelHandlerContext context, FullHttpRequest request) {
-        WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(
-                        "",
-                        null,
-                        WebSocketDecoderConfig.newBuilder()
-                                .maxFramePayloadLength(FrameSplitter.MAX_BYTES)
-                                .allowExtensions(settings.compression())
-                                .build())
-                .newHandshaker(request);
-        if (handshaker == null) {
-            WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(context.channel());
-            return;
+    /** Why these headers ask for no WebSocket of RFC 6455; empty where they do. */
+    private static String fault(HttpHeaders headers) {
+        String key = headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY, "");
+        if (headers.get(HttpHeaderNames.HOST, "").isEmpty()) {
+            return "'Host' missing in request";
+        } else if (!headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)) {
+            return "invalid value for header 'Upgrade'";
+        } else if (!headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)) {
+            return "invalid value for header 'Connection'";
+        } else if (!KEY.matcher(key).matches()) {
+            return key.isEmpty() ? "key missing" : "invalid websocket key";
         }
+        return headers.contains(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION, false) ? "" : "invalid version";
+    }
+
+    private void upgrade(ChannelHandlerContext context, FullHttpRequest request) {
+        WebSocketServerHandshaker handshaker = new WebSocketServerHandshaker13(
+                "",
+                null,
+                WebSocketDecoderConfig.newBuilder()
+                        .maxFramePayloadLength(FrameSplitter.MAX_BYTES)
+                        .allowExtensions(settings.compression())
+                        .build());
         Door.remember(context.channel(), credentials(request.headers()));
         HttpHeaders more = new DefaultHttpHeaders();
         settings.headers().forEach(more::add);
@@ -139,9 +156,13 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     private static void refuse(ChannelHandlerContext context, HttpResponseStatus status, String why) {
+        LOG.error("{} - websocket handshake error: {}", Door.addressOf(context.channel()), why);
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(why + "\n", StandardCharsets.UTF_8));
+                HttpVersion.HTTP_1_1,
+                status,
+                Unpooled.copiedBuffer(status.reasonPhrase() + "\n", StandardCharsets.UTF_8));
         response.headers()
+                .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION)
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
                 .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
