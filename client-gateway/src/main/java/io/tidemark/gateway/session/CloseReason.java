@@ -17,6 +17,7 @@ public enum CloseReason {
     CONTROL_LINE_TOO_LONG("Maximum Control Line Exceeded"),
     SERVER_SHUTDOWN("Server Shutdown"),
     NO_RESPONDERS_REQUIRES_HEADERS("No Responders Requires Headers"),
+    MESSAGE_HEADER_VIOLATION("Message Header Violation"),
     KICKED("Kicked"),
     TOO_MANY_OF_ACCOUNT("Maximum Account Connections Exceeded"),
     TLS_HANDSHAKE("TLS Handshake Failure"),
