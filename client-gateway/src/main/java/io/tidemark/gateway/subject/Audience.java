@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 final class Audience {
     private final SubjectRouter router;
     private final Deliveries deliveries;
+    private final Deliveries retries;
     private final IntUnaryOperator random;
 
     Audience(SubjectRouter router, Deliveries deliveries, IntUnaryOperator random) {
         this.router = router;
         this.deliveries = deliveries;
+        this.retries = deliveries.uncounted();
         this.random = random;
     }
 
@@ -37,6 +39,11 @@ final class Audience {
                     match(there.account(), there.subject()));
         }
         return taken;
+    }
+
+    /** Gives the account's plain subscribers a message that the caller keeps where none takes it: then it isn't lost. */
+    boolean offer(String account, String to, Message message) {
+        return retries.deliver(new Asked(account, to, message, List.of(), null, ""), match(account, to));
     }
 
     /** Whether a member of the queue group listens; any subscriber where {@code queue} is null. */

@@ -3,10 +3,14 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.Crossing.Answers;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -21,8 +25,8 @@ import org.slf4j.LoggerFactory;
 final class CrossingReplies implements Receiver.Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(CrossingReplies.class);
     private static final String PREFIX = "_R_.";
-    /** Oldest out first beyond this: its answers are lost, as for one who waits no longer. */
-    private static final int MAX_PENDING = 100_000;
+    /** Beyond this the account with the most loses its oldest: the answers are lost, as for one who waits no longer. */
+    static final int MAX_PENDING = 100_000;
 
     private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -31,6 +35,9 @@ final class CrossingReplies implements Receiver.Forwarding {
     private final SecureRandom random = new SecureRandom();
     private final String node = name();
     private final Map<String, Pending> pending = new LinkedHashMap<>();
+    /** The keys of {@link #pending} by the account that asked, oldest first. */
+    private final Map<String, Set<String>> askers = new HashMap<>();
+
     private final Set<String> accounts = new HashSet<>();
     private long saidAtNanos;
 
@@ -59,29 +66,46 @@ final class CrossingReplies implements Receiver.Forwarding {
     /** The subject that stands for the asking account's reply subject in the other one. */
     synchronized String open(String account, String reply, Answers answers) {
         long now = nanoTime.getAsLong();
-        Iterator<Pending> oldest = pending.values().iterator();
-        while (oldest.hasNext()) {
-            boolean isOver = oldest.next().untilNanos - now < 0;
-            if (!isOver && pending.size() < MAX_PENDING) {
-                break;
-            }
-            oldest.remove();
-            if (!isOver && now - saidAtNanos >= SAY_NANOS) {
-                saidAtNanos = now;
-                LOG.warn("More than {} requests to other accounts wait for answers: the oldest get none", MAX_PENDING);
-            }
+        while (!pending.isEmpty() && pending.values().iterator().next().untilNanos - now < 0) {
+            forget(pending.keySet().iterator().next());
+        }
+        if (pending.size() >= MAX_PENDING) {
+            makeRoom(now);
         }
         String key = name();
         pending.put(
                 key, new Pending(account, reply, answers, now + answers.within().toNanos()));
+        askers.computeIfAbsent(account, first -> new LinkedHashSet<>()).add(key);
         return PREFIX + node + "." + key;
+    }
+
+    private void makeRoom(long nowNanos) {
+        String greediest = Collections.max(
+                        askers.entrySet(),
+                        Comparator.comparingInt(asker -> asker.getValue().size()))
+                .getKey();
+        forget(Objects.requireNonNull(askers.get(greediest)).iterator().next());
+        if (nowNanos - saidAtNanos >= SAY_NANOS) {
+            saidAtNanos = nowNanos;
+            LOG.warn(
+                    "More than {} requests to other accounts wait for answers: the oldest of account {} get none",
+                    MAX_PENDING,
+                    greediest);
+        }
+    }
+
+    private void forget(String key) {
+        askers.computeIfPresent(Objects.requireNonNull(pending.remove(key)).account, (account, keys) -> {
+            keys.remove(key);
+            return keys.isEmpty() ? null : keys;
+        });
     }
 
     private synchronized @Nullable Pending find(String subject) {
         String key = subject.substring(subject.lastIndexOf('.') + 1);
         Pending asked = pending.get(key);
         if (asked != null && !asked.answers.several()) {
-            pending.remove(key);
+            forget(key);
         }
         return asked;
     }

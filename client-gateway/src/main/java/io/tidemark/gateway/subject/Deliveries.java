@@ -24,10 +24,16 @@ final class Deliveries {
     private final BiFunction<String, String, Match> lookUp;
     private final Supplier<Links> links;
     private final IntUnaryOperator random;
-    private final Losses losses = new Losses();
+    private final Loss losses;
+
+    /** Hears of a message that subscribers were known for and didn't get. */
+    interface Loss {
+        void add(String account, String subject, String cause);
+    }
 
     /** {@code lookUp} finds anew who takes an account's subject. */
-    Deliveries(BiFunction<String, String, Match> lookUp, Supplier<Links> links, IntUnaryOperator random) {
+    Deliveries(BiFunction<String, String, Match> lookUp, Supplier<Links> links, IntUnaryOperator random, Loss losses) {
+        this.losses = losses;
         this.lookUp = lookUp;
         this.links = links;
         this.random = random;
@@ -101,9 +107,9 @@ final class Deliveries {
         return (!queues.isEmpty() && sendOrOffer(queues, asked, match, 0)) || delivered;
     }
 
-    /** How many messages subscribers were known for and didn't get. */
-    long undelivered() {
-        return losses.total();
+    /** The same, for those who try again. */
+    Deliveries uncounted() {
+        return new Deliveries(lookUp, links, random, (account, subject, cause) -> {});
     }
 
     private boolean sendOrOffer(Map<Object, List<String>> byPlace, Asked asked, Match match, int hops) {

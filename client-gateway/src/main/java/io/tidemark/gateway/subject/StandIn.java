@@ -75,7 +75,7 @@ public final class StandIn implements Receiver.Forwarding {
     private void forward(String to) {
         List<Message> answers = take(to);
         for (int i = 0; i < answers.size(); i++) {
-            if (!router.deliver(router.cacheHere(account), to, answers.get(i), List.of(), "")) {
+            if (!router.audience().offer(account, to, answers.get(i))) {
                 putBack(to, answers.subList(i, answers.size()));
                 return;
             }

@@ -30,6 +30,7 @@ public final class SubjectRouter {
 
     private final InterestTable interest;
     private final StreamSubjects streams;
+    private final Losses losses = new Losses();
     private final Deliveries deliveries;
     private final Audience audience;
     private final IntUnaryOperator random;
@@ -62,7 +63,7 @@ public final class SubjectRouter {
         this.streams = streams;
         this.random = random;
         this.interest = new InterestTable(memory);
-        this.deliveries = new Deliveries(this::match, interest::links, random);
+        this.deliveries = new Deliveries(this::match, interest::links, random, losses::add);
         this.audience = new Audience(this, deliveries, random);
         streams.whenChanged((account, subject) -> {
             accountUsed.accept(account);
@@ -253,7 +254,7 @@ public final class SubjectRouter {
 
     /** How many messages subscribers were known for and didn't get. */
     public long undelivered() {
-        return deliveries.undelivered();
+        return losses.total();
     }
 
     /** Writes which server this is, for who traces a message. Before anybody comes in. */

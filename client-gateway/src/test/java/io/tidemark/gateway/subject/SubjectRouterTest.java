@@ -6,6 +6,7 @@ import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.AccountWays.Way;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.storage.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -144,6 +145,23 @@ class SubjectRouterTest {
 
         assertThat(standIn.forward()).isTrue();
         assertThat(nodes.sent).hasSize(1);
+        assertThat(router.undelivered()).isZero();
+    }
+
+    @Test
+    void anAccountThatAsksWithoutEndTakesNoAnswerFromAnother() {
+        Member asker = member();
+        CrossingReplies replies = new CrossingReplies(router, () -> 0);
+        replies.hear("SERVICE");
+        Crossing.Answers once = new Crossing.Answers(false, Duration.ofMinutes(2));
+        String reply = replies.open(ACCOUNT, "jobs", once);
+        for (int i = 0; i < CrossingReplies.MAX_PENDING; i++) {
+            replies.open("GREEDY", "inbox", once);
+        }
+
+        router.send("SERVICE", new Message(reply, "", Bytes.EMPTY, Bytes.EMPTY));
+
+        assertThat(asker.taken).isEqualTo(1);
     }
 
     private void behindAFullLink(String node, String queue) {
