@@ -61,7 +61,16 @@ final class AccountPages {
     }
 
     boolean exists(String account) {
-        return accounts().containsKey(account);
+        NodeConfig.Authorization configured = config.get().authorization();
+        return !account.isEmpty()
+                && (account.equals("$G")
+                        || account.equals(configured.systemAccount())
+                        || configured.accounts().stream()
+                                .anyMatch(one -> one.name().equals(account))
+                        || access.signedAccounts()
+                                .filter(signed -> signed.keys().contains(account))
+                                .isPresent()
+                        || use.hasEnded(account));
     }
 
     /** One account, as {@code $SYS.REQ.ACCOUNT.*.INFO} shows it. */

@@ -52,6 +52,11 @@ final class AccountTraffic {
         ended.merge(closed.account(), new Use(0, 0, 0, closed.traffic(), slow), Use::plus);
     }
 
+    /** Whether a connection of the account has closed. */
+    boolean hasEnded(String account) {
+        return ended.containsKey(account);
+    }
+
     /** Now: all accounts that clients are or were in. */
     Map<String, Use> now() {
         Map<String, Use> all = new TreeMap<>(ended);

@@ -49,7 +49,9 @@ final class ClusterPages {
             json.text("name", cluster.name())
                     .text("addr", cluster.listen().host())
                     .number("cluster_port", cluster.listen().port())
-                    .textsIfAny("urls", cluster.routes());
+                    .textsIfAny("urls", cluster.routes())
+                    .flagIfAny("tls_required", cluster.tls() != null)
+                    .flagIfAny("tls_verify", cluster.tls() != null);
         }
     }
 

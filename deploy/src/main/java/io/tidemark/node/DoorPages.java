@@ -77,7 +77,7 @@ final class DoorPages {
     }
 
     /** A handshake takes its time, too. */
-    private static Duration timeToConnect(NodeConfig config, @Nullable TlsSettings tls) {
+    static Duration timeToConnect(NodeConfig config, @Nullable TlsSettings tls) {
         Duration configured = config.authorization().timeout();
         Duration handshake = tls == null ? Duration.ZERO : tls.timeout().plusSeconds(1);
         return handshake.compareTo(configured) > 0 ? handshake : configured;

@@ -122,7 +122,13 @@ final class NodePage {
                 .numberIfAny("max_subscriptions", limits.maxSubscriptions())
                 .number("ping_interval", limits.pingInterval().toNanos())
                 .number("ping_max", limits.pingMax())
-                .number("auth_timeout", config.get().authorization().timeout().toNanos() / NANOS)
+                .number(
+                        "auth_timeout",
+                        DoorPages.timeToConnect(
+                                                config.get(),
+                                                config.get().encryption().tls())
+                                        .toNanos()
+                                / NANOS)
                 .number("max_control_line", limits.maxControlLine())
                 .number("max_payload", limits.maxPayload())
                 .number("max_pending", limits.maxPending());
@@ -142,19 +148,29 @@ final class NodePage {
 
     private void traffic(Json json) {
         SessionInfo.Traffic traffic = gateway.sessions().traffic();
-        RouteTraffic.Totals routes = cluster.totals();
-        json.number("in_msgs", traffic.messagesIn() + routes.received().messages())
-                .number("in_bytes", traffic.bytesIn() + routes.received().bytes())
+        SessionInfo.Traffic all = withRoutes(traffic);
+        json.number("in_msgs", all.messagesIn())
+                .number("in_bytes", all.bytesIn())
                 .number("in_client_msgs", traffic.messagesIn())
                 .number("in_client_bytes", traffic.bytesIn())
-                .number("out_msgs", traffic.messagesOut() + routes.sent().messages())
-                .number("out_bytes", traffic.bytesOut() + routes.sent().bytes())
+                .number("out_msgs", all.messagesOut())
+                .number("out_bytes", all.bytesOut())
                 .number("out_client_msgs", traffic.messagesOut())
                 .number("out_client_bytes", traffic.bytesOut())
                 .number("slow_consumers", gateway.sessions().slowConsumers())
                 .number("stale_connections", gateway.sessions().staleConnections())
                 .number("stalled_clients", traffic.stalls())
                 .number("tidemark_undelivered_msgs", gateway.router().undelivered());
+    }
+
+    private SessionInfo.Traffic withRoutes(SessionInfo.Traffic clients) {
+        RouteTraffic.Totals routes = cluster.totals();
+        return new SessionInfo.Traffic(
+                clients.messagesIn() + routes.received().messages(),
+                clients.bytesIn() + routes.received().bytes(),
+                clients.messagesOut() + routes.sent().messages(),
+                clients.bytesOut() + routes.sent().bytes(),
+                clients.stalls());
     }
 
     private static void byKind(Json json, long clients, long routes) {
@@ -167,7 +183,7 @@ final class NodePage {
     /** {@code statsz}: what dashboards need every few seconds. */
     void statsz(Json json) {
         SessionInfo.Traffic traffic = gateway.sessions().traffic();
-        RouteTraffic.Totals routes = cluster.totals();
+        SessionInfo.Traffic all = withRoutes(traffic);
         long active = accounts.now().values().stream()
                 .filter(use -> use.connections() > 0)
                 .count();
@@ -179,19 +195,9 @@ final class NodePage {
                 .number("total_connections", gateway.sessions().totalCount())
                 .number("active_accounts", active)
                 .number("subscriptions", gateway.router().subscriptionCount())
-                .object(
-                        "sent",
-                        sent -> amount(
-                                sent,
-                                traffic.messagesOut() + routes.sent().messages(),
-                                traffic.bytesOut() + routes.sent().bytes()))
+                .object("sent", sent -> amount(sent, all.messagesOut(), all.bytesOut()))
                 .object("sent_to_clients", sent -> amount(sent, traffic.messagesOut(), traffic.bytesOut()))
-                .object(
-                        "received",
-                        got -> amount(
-                                got,
-                                traffic.messagesIn() + routes.received().messages(),
-                                traffic.bytesIn() + routes.received().bytes()))
+                .object("received", got -> amount(got, all.messagesIn(), all.bytesIn()))
                 .object("received_from_clients", got -> amount(got, traffic.messagesIn(), traffic.bytesIn()))
                 .number("slow_consumers", gateway.sessions().slowConsumers())
                 .numberIfAny("stale_connections", gateway.sessions().staleConnections())

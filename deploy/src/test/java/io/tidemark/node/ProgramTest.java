@@ -80,7 +80,7 @@ class ProgramTest {
         assertThat(Program.awaitText(log, "File log re-opened")).doesNotContain("Server is ready");
         assertThat(rotated).content().endsWith("Trapped \"user defined signal 1\" signal\n");
 
-        Files.writeString(config, Files.readString(config) + "max_payload: 1000\n");
+        Files.writeString(config, Files.readString(config) + "max_payload: 1000\ndebug: true\ntrace: true\n");
         Program.signal(server, "HUP");
         assertThat(Program.awaitText(log, "Reloaded server configuration"))
                 .contains("Trapped \"hangup\" signal", "Reloaded: max_payload = 1000");
@@ -91,6 +91,7 @@ class ProgramTest {
             client.send("PING\r\n");
             assertThat(client.awaitLine("PONG")).isEqualTo("PONG");
         }
+        assertThat(Program.awaitText(log, "<<- [PING]")).contains("[TRC]", "[DBG]", "Client connection created");
     }
 
     @ParameterizedTest

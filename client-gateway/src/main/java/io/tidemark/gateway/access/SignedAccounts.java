@@ -3,6 +3,7 @@ package io.tidemark.gateway.access;
 import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.subject.AccountWays;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -212,7 +213,7 @@ public final class SignedAccounts {
 
     /** The public keys of the accounts that were read. */
     public Set<String> keys() {
-        return Set.copyOf(known.keySet());
+        return Collections.unmodifiableSet(known.keySet());
     }
 
     /** Empty where the account wasn't read. */
