@@ -9,11 +9,14 @@ import io.tidemark.gateway.access.AuthConfig.Login;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.access.SubjectRules;
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.session.AccountConnections;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -235,7 +238,7 @@ class GatewayTest {
 
     @Test
     void anAccountLimitsItsConnectionsAndWhatEachOfThemUses() throws IOException {
-        Account account = new Account("A", new ClientLimits(2, 3, 10), null);
+        Account account = new Account("A", new ClientLimits(2, -1, 3, 10), null);
         Map<String, Login> logins = Map.of("a", new Login("", User.of("a", "A")));
         gateway.restart(new AuthConfig(logins, Map.of(), "", "a", "$SYS", false, Map.of("A", account)));
         RawClient one = gateway.client();
@@ -251,6 +254,39 @@ class GatewayTest {
         assertThat(two.rest()).isEqualTo("-ERR 'Maximum Payload Violation'\r\n");
         one.send("SUB c 3\r\n");
         assertThat(one.barrier()).isEmpty();
+    }
+
+    private static AuthConfig limitedTo(int connections) {
+        Account account = new Account("A", new ClientLimits(connections, -1, -1, -1), null);
+        return new AuthConfig(
+                Map.of("a", new Login("", User.of("a", "A"))), Map.of(), "", "a", "$SYS", false, Map.of("A", account));
+    }
+
+    @Test
+    void aClientIsNotRefusedForAConnectionThatHasLeftAnotherNode() throws IOException {
+        gateway.restart(limitedTo(1));
+        AccountConnections counts = gateway.get().sessions().accounts();
+        counts.elsewhere(Map.of("A", 1L));
+        counts.recountBy(() -> CompletableFuture.runAsync(() -> counts.elsewhere(Map.of())));
+        RawClient client = gateway.stranger();
+
+        client.send(RawClient.CONNECT + "PING\r\n");
+
+        assertThat(client.line()).isEqualTo("PONG\r\n");
+    }
+
+    @Test
+    void aLoweredLimitClosesAsManyOfTheAccountsClientsAsItMust() throws IOException {
+        gateway.restart(limitedTo(5));
+        for (int i = 0; i < 5; i++) {
+            gateway.client();
+        }
+
+        gateway.get().reload(GatewayMain.settings(limitedTo(2)), List.of(Door.plain("127.0.0.1", -1)));
+
+        Conditions.until(
+                "three are closed", () -> gateway.get().sessions().closed().size() == 3);
+        assertThat(gateway.get().sessions().accounts().limitedHere()).isEqualTo(Map.of("A", 2L));
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.tidemark.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.GatewayConfig.Entrance;
+import io.tidemark.gateway.access.Account;
 import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.AuthConfig.Login;
+import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.access.SubjectRules;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.door.Door;
@@ -225,5 +227,27 @@ class LeafDoorTest {
         RawClient subscriber = leaf("two", login);
         subscriber.send("LS+ down.1\r\nLS+ up.1\r\n");
         assertThat(subscriber.rest()).contains("-ERR 'Permissions Violation for Subscription to \"up.1\"'");
+    }
+
+    @Test
+    void anAccountLimitsItsLeafsApartFromItsClients() throws IOException {
+        gateway.close();
+        Account account = new Account("A", new ClientLimits(1, 1, -1, -1), null);
+        gateway = open(new AuthConfig(
+                Map.of("a", new Login("pw", User.of("a", "A"))),
+                Map.of(),
+                "",
+                "a",
+                "$SYS",
+                false,
+                Map.of("A", account)));
+        listen();
+        String login = ",\"user\":\"a\",\"pass\":\"pw\"";
+        leaf("one", login);
+
+        assertThat(client().barrier()).isEmpty();
+        RawClient second = stranger();
+        second.send("CONNECT {\"name\":\"two\"" + login + "}\r\n");
+        assertThat(second.rest()).isEqualTo("-ERR 'maximum account active connections exceeded'\r\n");
     }
 }

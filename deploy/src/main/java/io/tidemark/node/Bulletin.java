@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  *
  * @param number rises with each bulletin of one server id
  * @param webSocket host:port for WebSocket clients, or :port on the host of the node's routes; empty for none
- * @param connections by account, of the accounts that have a limit
+ * @param connections of the accounts that have a limit, as {@code AccountConnections} names them
  */
 record Bulletin(String node, String serverId, long number, String webSocket, Map<String, Long> connections) {
     Bytes encode() {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +34,19 @@ final class Bulletins {
 
     private static final Duration ANSWERED_WITHIN = Duration.ofMinutes(1);
 
+    /** How long a client waits for the other nodes to count again. */
+    private static final Duration RECOUNTED_WITHIN = Duration.ofSeconds(1);
+
     private final String node;
     private final String serverId;
     private final Routes routes;
     private final AccountConnections connections;
     private final Runnable onChange;
     private final AtomicBoolean isDue = new AtomicBoolean();
+    /** Completed when the answers to the next bulletin are noted. */
+    private final AtomicReference<CompletableFuture<Void>> nextAnswers =
+            new AtomicReference<>(new CompletableFuture<>());
+
     private final Map<String, Bulletin> others = new ConcurrentHashMap<>();
     private volatile String webSocket = "";
     private volatile boolean isLeaving;
@@ -66,6 +75,14 @@ final class Bulletins {
             }
         });
         connections.watch(this::sendSoon);
+        connections.recountBy(this::recount);
+    }
+
+    private CompletableFuture<Void> recount() {
+        CompletableFuture<Void> answered =
+                Objects.requireNonNull(nextAnswers.get()).copy();
+        sendSoon();
+        return answered.completeOnTimeout(null, RECOUNTED_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Routes also tell of each dial that has failed. */
@@ -117,12 +134,14 @@ final class Bulletins {
 
     private void send() {
         isDue.set(false);
+        CompletableFuture<Void> answered = nextAnswers.getAndSet(new CompletableFuture<>());
         routes.askAll(RouteService.Kind.BULLETIN, own(), ANSWERED_WITHIN)
                 .thenAccept(this::take)
                 .exceptionally(failure -> {
                     LOG.error("can't take the other nodes' bulletins", failure);
                     return null;
-                });
+                })
+                .thenRun(() -> answered.complete(null));
     }
 
     /** Notes these bulletins, and forgets those of nodes without a link. */

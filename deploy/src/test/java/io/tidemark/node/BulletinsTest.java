@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,9 +124,12 @@ class BulletinsTest {
         });
 
         only.close();
-
-        eventually(() -> assertThatCode(() -> new RawClient(second.clientPort(), LIMITED).close())
-                .doesNotThrowAnyException());
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Program.PATIENCE)
+                .until(() -> varz(first).number("connections", 0) == 1);
+        assertThatCode(() -> new RawClient(second.clientPort(), LIMITED).close())
+                .doesNotThrowAnyException();
     }
 
     @Test

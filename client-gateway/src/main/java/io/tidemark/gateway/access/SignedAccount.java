@@ -30,7 +30,11 @@ final class SignedAccount {
         // JWTs leave out a limit of 0; unlimited is written as -1.
         this.account = new Account(
                 jwt.subject(),
-                new ClientLimits(limits.number("conn", 0), limits.number("subs", 0), limits.number("payload", 0)),
+                new ClientLimits(
+                        limits.number("conn", 0),
+                        limits.number("leaf", 0),
+                        limits.number("subs", 0),
+                        limits.number("payload", 0)),
                 store(limits));
         signingKeys.put(jwt.subject(), Optional.empty());
         for (String key : jwt.nats().texts("signing_keys")) {

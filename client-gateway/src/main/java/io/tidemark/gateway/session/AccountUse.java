@@ -20,6 +20,15 @@ final class AccountUse {
         }
     }
 
+    /** Counts one less where there are more than {@code max}: of those who ask at once, no more go than have to. */
+    boolean leaveIfAbove(long max) {
+        boolean leaves = here.getAndUpdate(count -> count > max ? count - 1 : count) > max;
+        if (leaves) {
+            onChange.run();
+        }
+        return leaves;
+    }
+
     int connections() {
         return here.get();
     }

@@ -89,7 +89,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
                         setup.limits().maxPayload())
                 : new NatsDecoder(
                         setup.limits().maxControlLine(), setup.limits().maxPayload());
-        client = new KnownClient(setup, loop);
+        client = new KnownClient(setup, loop, admission.isOfLeafs());
         speaker = new Speaker(output, this::react, client, trace, this);
         pings = new PingTimer(
                 loop.eventLoop(), setup, speaker::ping, () -> fail("Stale Connection", CloseReason.STALE));

@@ -8,6 +8,7 @@ import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.Subscription;
 import io.tidemark.gateway.wire.ConnectOptions;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class KnownClient {
     private final SessionSetup setup;
     private final GatewayLoop loop;
+    private final boolean isLeaf;
     private volatile ConnectOptions options = ConnectOptions.DEFAULT;
     private volatile @Nullable User user;
     private volatile Replies replies = Replies.NONE;
@@ -26,7 +28,8 @@ final class KnownClient {
     private @Nullable AccountUse use;
     private @Nullable RouteCache routes;
 
-    KnownClient(SessionSetup setup, GatewayLoop loop) {
+    KnownClient(SessionSetup setup, GatewayLoop loop, boolean isLeaf) {
+        this.isLeaf = isLeaf;
         this.setup = setup;
         this.loop = loop;
     }
@@ -73,18 +76,45 @@ final class KnownClient {
             replies = Replies.of(known.responses(), setup.nanoTime());
         }
         user = known;
-        account = setup.authenticator()
-                .account(known.account())
-                .map(Account::limits)
-                .orElse(ClientLimits.NONE);
-        AccountUse entered = setup.sessions().accounts().use(known.account());
-        entered.limited(account.maxConnections() >= 0);
+        account = limitsOf(known);
+        AccountUse entered = setup.sessions().accounts().use(key(known));
+        entered.limited(maxConnections(account) >= 0);
         if (entered != use) {
             leaveAccount();
             use = entered;
             entered.connections(1);
         }
         routes = loop.cacheFor(known.account());
+    }
+
+    private ClientLimits limitsOf(User known) {
+        return setup.authenticator()
+                .account(known.account())
+                .map(Account::limits)
+                .orElse(ClientLimits.NONE);
+    }
+
+    private String key(User known) {
+        return AccountConnections.key(known.account(), isLeaf);
+    }
+
+    private long maxConnections(ClientLimits limits) {
+        return isLeaf ? limits.maxLeafs() : limits.maxConnections();
+    }
+
+    /** See {@link AccountConnections#settled}. */
+    CompletableFuture<Void> countSettled(User known) {
+        return setup.sessions().accounts().settled(key(known), maxConnections(limitsOf(known)));
+    }
+
+    /** Leaves the account where this node alone has more of its connections than it may. On the event loop. */
+    boolean leavesAsSurplus() {
+        long max = maxConnections(account);
+        if (max < 0 || use == null || !use.leaveIfAbove(max)) {
+            return false;
+        }
+        use = null;
+        return true;
     }
 
     /** It doesn't count among the account's connections any more. On the event loop. */
@@ -97,9 +127,10 @@ final class KnownClient {
 
     /** True where the account has more connections than it may. On the event loop. */
     boolean isOneTooMany() {
-        return account.maxConnections() >= 0
+        long max = maxConnections(account);
+        return max >= 0
                 && use != null
-                && setup.sessions().accounts().inCluster(account()) > account.maxConnections();
+                && setup.sessions().accounts().inCluster(key(Objects.requireNonNull(user))) > max;
     }
 
     /** False where it may not subscribe to anything beside the {@code present} subscriptions. On the event loop. */

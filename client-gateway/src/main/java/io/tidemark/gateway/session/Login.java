@@ -79,7 +79,7 @@ final class Login {
     }
 
     private void judge(ConnectOptions wanted) {
-        CompletableFuture<Verdict> verdict = admission.judge(wanted);
+        CompletableFuture<Verdict> verdict = admission.judge(wanted).thenCompose(this::whenCounted);
         if (verdict.isDone()) {
             decide(wanted, verdict.join());
         } else {
@@ -87,6 +87,12 @@ final class Login {
             session.gate().hold();
             verdict.whenCompleteAsync((known, failure) -> decideLater(wanted, known, failure), loop.eventLoop());
         }
+    }
+
+    private CompletableFuture<Verdict> whenCounted(Verdict verdict) {
+        return verdict instanceof Verdict.Admitted admitted
+                ? client.countSettled(admitted.user()).thenApply(settled -> verdict)
+                : CompletableFuture.completedFuture(verdict);
     }
 
     private void decideLater(ConnectOptions wanted, @Nullable Verdict verdict, @Nullable Throwable failure) {
@@ -138,7 +144,7 @@ final class Login {
         } else if (wanted.delivery().noResponders() && !wanted.delivery().headers()) {
             session.fail("no responders requires headers support", CloseReason.NO_RESPONDERS_REQUIRES_HEADERS);
         } else if (client.isOneTooMany()) {
-            session.fail("maximum account active connections exceeded", CloseReason.TOO_MANY_OF_ACCOUNT);
+            tooMany();
         } else {
             boolean first = !isIn;
             isIn = true;
@@ -147,6 +153,10 @@ final class Login {
                 setup.listener().connected(session.describe());
             }
         }
+    }
+
+    private void tooMany() {
+        session.fail("maximum account active connections exceeded", CloseReason.TOO_MANY_OF_ACCOUNT);
     }
 
     private void actAs(User known) {
@@ -175,7 +185,11 @@ final class Login {
             refuse(verdict instanceof Verdict.Refused refused ? refused.why() : Refusal.VIOLATION);
         } else if (admitted.user().account().equals(before.account())) {
             actAs(admitted.user());
-            session.subscriptions().checkAll();
+            if (client.leavesAsSurplus()) {
+                tooMany();
+            } else {
+                session.subscriptions().checkAll();
+            }
         } else {
             session.close(CloseReason.ACCOUNT_CHANGED);
         }

@@ -145,6 +145,6 @@ class SignedSharingTest {
     void aLimitThatTheTokenLeavesOutIsZero() {
         SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "");
 
-        assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0));
+        assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0, 0));
     }
 }

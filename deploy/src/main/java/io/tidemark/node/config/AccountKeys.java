@@ -98,6 +98,7 @@ final class AccountKeys {
 
     private static final class ConnectionsDraft {
         long connections = -1;
+        long leafs = -1;
         long subscriptions = -1;
         long payload = -1;
     }
@@ -118,9 +119,13 @@ final class AccountKeys {
                                         "",
                                         (draft, value) -> draft.subscriptions = value.number()),
                                 used("max_payload/max_pay", "", "", (draft, value) -> draft.payload = value.number()),
-                                ignored("max_leafnodes/max_leafs", "")))
+                                used(
+                                        "max_leafnodes/max_leafs",
+                                        "",
+                                        "",
+                                        (draft, value) -> draft.leafs = value.number())))
                 .read(cell, limits);
-        return new ClientLimits(limits.connections, limits.subscriptions, limits.payload);
+        return new ClientLimits(limits.connections, limits.leafs, limits.subscriptions, limits.payload);
     }
 
     private static final class LimitsDraft {
