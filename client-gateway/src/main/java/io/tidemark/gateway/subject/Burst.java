@@ -12,10 +12,14 @@ import org.slf4j.LoggerFactory;
 public final class Burst {
     private static final Logger LOG = LoggerFactory.getLogger(Burst.class);
     private static final int ENOUGH_BYTES = 128 << 10;
+    /** About a quarter of what clients pull at a time, with small messages. */
+    private static final int PART_BYTES = 24 << 10;
+
     private static final ThreadLocal<Burst> MINE = ThreadLocal.withInitial(Burst::new);
 
     private final List<Runnable> wakings = new ArrayList<>(4);
     private long bytes;
+    private long partBytes;
     private boolean active;
 
     private Burst() {}
@@ -56,8 +60,21 @@ public final class Burst {
         }
     }
 
+    /**
+     * Counts what a consumer has delivered, which leaves in small parts. Its client asks for more only once it has some, so with
+     * all in one piece the leader, the link and the client would work in turn, and not side by side.
+     */
+    static void delivered(int messageBytes) {
+        Burst burst = MINE.get();
+        burst.partBytes += messageBytes;
+        if (burst.partBytes >= PART_BYTES) {
+            burst.wake();
+        }
+    }
+
     private void wake() {
         bytes = 0;
+        partBytes = 0;
         if (wakings.isEmpty()) {
             return;
         }

@@ -26,7 +26,9 @@ public final class SubjectOutbox implements Outbox {
             // A message of the server's own: what a consumer delivers shows the subject that it was stored under.
             return router.send(account, message);
         }
-        return router.deliver(account, to, queue, message);
+        boolean isTaken = router.deliver(account, to, queue, message);
+        Burst.delivered(subject.length() + reply.length() + message.size());
+        return isTaken;
     }
 
     @Override
