@@ -8,16 +8,22 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /**
  * What the other nodes' clients listen to, by the link that told of it. Any thread: the router hears of it under this object's
  * lock, so that a lost link can't undo what its successor says.
  */
 final class AnnouncedInterest {
+    /** More are forgotten aside: the thread of a lost link serves the links to the nodes that are left, too. */
+    static final int FEW = 10_000;
+
     private final SubjectRouter router;
+    private final Executor aside;
     private final Map<InboundLink, Set<LocalInterest>> byLink = new HashMap<>();
 
-    AnnouncedInterest(SubjectRouter router) {
+    AnnouncedInterest(SubjectRouter router, Executor aside) {
+        this.aside = aside;
         this.router = router;
     }
 
@@ -49,14 +55,24 @@ final class AnnouncedInterest {
         if (held == null || theirs == null) {
             return;
         }
-        String node = theirs.id().node();
-        byLink.forEach((other, kept) -> {
-            Announcement owner = other.theirs();
-            if (owner != null && owner.id().node().equals(node)) {
-                held.removeAll(kept);
+        Runnable forgetting = () -> held.forEach(kind -> forget(theirs.id().node(), kind));
+        if (held.size() > FEW) {
+            aside.execute(forgetting);
+        } else {
+            forgetting.run();
+        }
+    }
+
+    private synchronized void forget(String node, LocalInterest kind) {
+        for (Map.Entry<InboundLink, Set<LocalInterest>> other : byLink.entrySet()) {
+            Announcement owner = other.getKey().theirs();
+            if (owner != null
+                    && owner.id().node().equals(node)
+                    && other.getValue().contains(kind)) {
+                return;
             }
-        });
-        held.forEach(kind -> router.remoteInterest(node, kind, 0));
+        }
+        router.remoteInterest(node, kind, 0);
     }
 
     /** How many kinds of subscriptions the link has told of. */

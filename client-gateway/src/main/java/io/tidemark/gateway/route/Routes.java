@@ -16,6 +16,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DaemonThreads;
 import io.tidemark.stream.LeaderLink;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +75,8 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         links = new LinkTable(config, self, router);
         judge = new LinkJudge(config.clusterName(), links);
         keeper = new LinkKeeper(links, this::dial);
-        announced = new AnnouncedInterest(router);
+        announced = new AnnouncedInterest(
+                router, task -> DaemonThreads.named("route").newThread(task).start());
         services.put(RouteService.Kind.HEARD, request -> CompletableFuture.completedFuture(Bytes.EMPTY));
     }
 

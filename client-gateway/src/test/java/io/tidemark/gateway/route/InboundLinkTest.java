@@ -89,6 +89,30 @@ final class InboundLinkTest {
                 .contains("82837504 at most");
     }
 
+    @Test
+    void muchInterestOfALostLinkIsForgottenAsideButNotWhatItsSuccessorTells() {
+        List<Runnable> aside = new ArrayList<>();
+        AnnouncedInterest announced = new AnnouncedInterest(router, aside::add);
+        InboundLink successor = new InboundLink(line, new HeapBudget(1 << 20).links(), new RecordingEvents());
+        for (InboundLink one : List.of(link, successor)) {
+            one.item(HELLO);
+            announced.begin(one);
+        }
+        for (int i = 0; i <= AnnouncedInterest.FEW; i++) {
+            announced.change(
+                    link,
+                    INTEREST.getInterest().toBuilder().setSubject("s." + i).build());
+        }
+
+        announced.end(link);
+        assertThat(router.subscriptionCount()).isEqualTo(AnnouncedInterest.FEW + 1);
+        announced.change(
+                successor, INTEREST.getInterest().toBuilder().setSubject("s.7").build());
+        aside.forEach(Runnable::run);
+
+        assertThat(router.subscriptionCount()).isEqualTo(1);
+    }
+
     private record Replies(List<String> heard) implements Wire.Reader {
         @Override
         public void item(RouteItem item) {}
