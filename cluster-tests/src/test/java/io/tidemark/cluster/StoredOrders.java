@@ -90,7 +90,7 @@ final class StoredOrders implements AutoCloseable {
         int round = published++;
         return () -> {
             try (Connection connection = cluster.connect(node)) {
-                for (int i = 0; !isOver.get(); i++) {
+                for (int i = 0; !isOver.get() && !threads.isShutdown(); i++) {
                     String order = node.name() + "." + round + "." + i;
                     if (publish(connection, order, isOver)) {
                         acked.add(order);
@@ -102,9 +102,9 @@ final class StoredOrders implements AutoCloseable {
     }
 
     /** Again until it is acked: its id keeps it from being stored twice. */
-    private static boolean publish(Connection connection, String order, AtomicBoolean isOver) {
+    private boolean publish(Connection connection, String order, AtomicBoolean isOver) {
         PublishOptions once = PublishOptions.builder().messageId(order).build();
-        while (!isOver.get()) {
+        while (!isOver.get() && !threads.isShutdown()) {
             try {
                 connection.jetStream().publish("orders", order.getBytes(StandardCharsets.US_ASCII), once);
                 return true;
@@ -121,7 +121,7 @@ final class StoredOrders implements AutoCloseable {
                 JetStreamSubscription subscription = cluster.answer(
                         "a worker is bound",
                         () -> connection.jetStream().subscribe(null, PullSubscribeOptions.bind(STREAM, WORKER)));
-                while (!isDone.get()) {
+                while (!isDone.get() && !threads.isShutdown()) {
                     for (Message message : fetch(subscription)) {
                         worked.add(new String(message.getData(), StandardCharsets.US_ASCII));
                         message.ack();
