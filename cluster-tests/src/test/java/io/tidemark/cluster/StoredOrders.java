@@ -88,8 +88,9 @@ final class StoredOrders implements AutoCloseable {
 
     private Callable<Void> publishing(TestNode node, AtomicBoolean isOver, Set<String> acked) {
         int round = published++;
+        Connection connection = cluster.connect(node);
         return () -> {
-            try (Connection connection = cluster.connect(node)) {
+            try (connection) {
                 for (int i = 0; !isOver.get() && !threads.isShutdown(); i++) {
                     String order = node.name() + "." + round + "." + i;
                     if (publish(connection, order, isOver)) {
@@ -116,8 +117,9 @@ final class StoredOrders implements AutoCloseable {
     }
 
     private Callable<Void> working(TestNode node, AtomicBoolean isDone, Set<String> worked) {
+        Connection connection = cluster.connect(node);
         return () -> {
-            try (Connection connection = cluster.connect(node)) {
+            try (connection) {
                 JetStreamSubscription subscription = cluster.answer(
                         "a worker is bound",
                         () -> connection.jetStream().subscribe(null, PullSubscribeOptions.bind(STREAM, WORKER)));
