@@ -57,6 +57,7 @@ public final class RatisHost implements GroupHost {
     private static final long BYTES_IN_FLIGHT_MAX = 64 << 20;
     private static final int QUICK_THREADS = 4;
 
+    private static final long SLOW_END_SECONDS = 5;
     private static final long DISK_WATCH_MILLIS = 250;
 
     /** A snapshot of a running node is recognised as an older copy if the node ran so long behind it. */
@@ -498,6 +499,18 @@ public final class RatisHost implements GroupHost {
         runs.close();
         slow.shutdownNow();
         quick.shutdown();
+        awaitSlowTasks();
+    }
+
+    /** A repair that is under way writes to the directory, which the next host may open at once. */
+    private void awaitSlowTasks() {
+        try {
+            if (!slow.awaitTermination(SLOW_END_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a task hasn't ended {} s after raft was closed", SLOW_END_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private StateMachine machine(GroupId id) {
