@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.segmented.LogBuffer;
+import org.apache.ratis.server.raftlog.segmented.LogEviction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +102,11 @@ final class Divisions {
         files.unlock(group.id());
         group.watchLog(new SegmentNames(files.log(group.id()), disk, () -> calls.division(group.id())), log.end());
         calls.add(group.id(), group.machine(), log.members());
-        shrinkBuffer(group);
+        Division division = calls.division(group.id());
+        if (division != null) {
+            LogEviction.takeOver(division, slow);
+            shrinkBuffer(group, division);
+        }
         reachable.add(group.id());
         if (group.isOnlyVoter()) {
             calls.stand(group.id()); // The only voter needn't wait for a leader.
@@ -109,11 +114,7 @@ final class Divisions {
     }
 
     /** Ratis has made it as large as the largest entry. */
-    private void shrinkBuffer(RatisGroup<?, ?, ?> group) {
-        Division division = calls.division(group.id());
-        if (division == null) {
-            return;
-        }
+    private void shrinkBuffer(RatisGroup<?, ?, ?> group, Division division) {
         try {
             LogBuffer buffer = LogBuffer.of(division.getRaftLog());
             group.machine().buffer(buffer);

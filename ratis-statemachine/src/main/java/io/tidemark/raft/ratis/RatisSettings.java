@@ -56,11 +56,11 @@ final class RatisSettings {
     }
 
     private static void log(RaftProperties properties) {
-        // Entries stay in memory until their segment is finished and nobody needs it. Kept for longer, they would
-        // outlive the
-        // young generation: the collector would copy all that is published, and the heap grow with the rate.
+        // Entries stay in memory until their segment is finished and unneeded. If they outlived the young
+        // generation, the collector would copy all that is published, and the heap would grow with the rate.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
-        Log.setSegmentCacheNumMax(properties, 0);
+        // Of the segments that a start reads; later LogEviction decides.
+        Log.setSegmentCacheNumMax(properties, 2);
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
         // A hand-over between threads for each append: it pays for many small ones in flight, not for few large ones.

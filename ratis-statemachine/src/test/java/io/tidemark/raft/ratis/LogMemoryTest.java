@@ -1,5 +1,7 @@
 package io.tidemark.raft.ratis;
 
+import static org.apache.ratis.server.impl.PrivateFields.field;
+import static org.apache.ratis.server.impl.PrivateFields.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.raft.GroupId;
@@ -12,8 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.LogCache;
+import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +73,31 @@ class LogMemoryTest {
         } finally {
             members.forEach(TestNode::close);
         }
+    }
+
+    @Test
+    void aLogClosesWhileAnEvictionWaitsForItsLock(@TempDir Path directory) {
+        TestNode node = new TestNode(new PeerId("n1", "00000001"), directory, new ConcurrentHashMap<>()).open();
+        node.start(GROUP, List.of(node.peer()));
+        put(List.of(node), 1);
+        RaftLogBase log = (RaftLogBase)
+                Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog();
+        AwaitToRun eviction = (AwaitToRun) value(field(log.getClass(), "cacheEviction"), log);
+        ReentrantReadWriteLock lock = (ReentrantReadWriteLock) value(field(RaftLogBase.class, "lock"), log);
+
+        Await.result(CompletableFuture.runAsync(() -> {
+            lock.writeLock().lock();
+            try {
+                eviction.signal();
+                Await.until(lock::hasQueuedThreads, () -> "no eviction");
+                eviction.close(); // As the log does when it closes.
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }));
+
+        assertThat(put(List.of(node), 1)).isEqualTo(2);
+        node.close();
     }
 
     /** A megabyte each. Returns the last one's number; one is repeated where its leader goes meanwhile. */
