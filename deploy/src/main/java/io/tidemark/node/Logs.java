@@ -12,8 +12,8 @@ import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.Filter;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.appender.FileAppender;
+import org.apache.logging.log4j.core.appender.OutputStreamAppender;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.Configurator;
@@ -101,12 +101,7 @@ final class Logs {
             LogLine layout = new LogLine(logging);
             @Nullable Path file = logging.file();
             return file == null
-                    ? ConsoleAppender.newBuilder()
-                            .setName("out")
-                            .setConfiguration(this)
-                            .setLayout(layout)
-                            .setTarget(ConsoleAppender.Target.SYSTEM_ERR)
-                            .build()
+                    ? OutputStreamAppender.createAppender(layout, null, System.err, "out", true, true)
                     : FileAppender.newBuilder()
                             .setName("out")
                             .setConfiguration(this)

@@ -74,6 +74,7 @@ public final class Main {
                     + config.files().digest() + ")");
             return 0;
         }
+        HeadStart.begin(config.jetStream().enabled());
         Logs.configure(config.logging());
         MemoryWatch memory = new MemoryWatch(Runtime.getRuntime()::halt);
         FatalErrors.install(memory);

@@ -73,6 +73,7 @@ final class Rehearsal {
         send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"protocol\":1}\r\nPING\r\n");
         expect("PONG");
         send("SUB _R.> 1\r\n");
+        ask("$JS.API.INFO", "", "account_info_response");
         ask(
                 "$JS.API.STREAM.CREATE.R",
                 "{\"name\":\"R\",\"subjects\":[\"r\"],\"num_replicas\":" + replicas + "}",
