@@ -2,6 +2,7 @@ package io.tidemark.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStream;
@@ -9,9 +10,12 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
+import io.nats.client.NUID;
 import io.nats.client.Subscription;
+import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.NatsJetStreamMetaData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -72,6 +76,82 @@ class ClusterStoriesIT {
                 .subjects(name + ".>")
                 .replicas(replicas)
                 .build();
+    }
+
+    /** A busy machine's client may be too slow for a loan, so it reads again and again: always all, in order. */
+    @Test
+    void aFollowersClientReadsInOrderFromThatNodesReplica() throws Exception {
+        int messages = 30_000;
+        String leader;
+        try (Connection publisher = cluster.connect(cluster.node("n1"))) {
+            cluster.create(publisher, config("lent", 3));
+            for (int i = 1; i < messages; i++) {
+                publisher.publish("lent.a", new byte[16]);
+            }
+            assertThat(TestCluster.jetStream(publisher)
+                            .publish("lent.a", new byte[16])
+                            .getSeqno())
+                    .isEqualTo(messages);
+            leader = cluster.leader(publisher, "lent");
+        }
+        TestNode follower = cluster.otherThan(leader);
+        try (Connection reader = cluster.connect(follower)) {
+            Subscription inbox = reader.subscribe(reader.createInbox());
+            cluster.until("most messages didn't cross a link", () -> {
+                long before = fromOtherNodes(follower);
+                readInOrder(reader, inbox, messages);
+                return fromOtherNodes(follower) - before < messages / 2;
+            });
+        }
+    }
+
+    private static long fromOtherNodes(TestNode node) {
+        long messages = 0;
+        for (JsonNode route : cluster.monitor(node, "/routez").path("routes")) {
+            messages += route.required("in_msgs").asLong();
+        }
+        return messages;
+    }
+
+    /** With two pulls under way, as clients do; halfway the consumer's info has to know all that has come. */
+    private static void readInOrder(Connection reader, Subscription inbox, int messages) {
+        int batch = 100;
+        String name = NUID.nextGlobal();
+        cluster.create(
+                reader,
+                "lent",
+                ConsumerConfiguration.builder()
+                        .name(name)
+                        .ackPolicy(AckPolicy.None)
+                        .memStorage(true)
+                        .numReplicas(1)
+                        .inactiveThreshold(TestCluster.PATIENCE)
+                        .build());
+        Runnable pull = () -> reader.publish(
+                "$JS.API.CONSUMER.MSG.NEXT.lent." + name,
+                inbox.getSubject(),
+                ("{\"batch\":" + batch + "}").getBytes(StandardCharsets.UTF_8));
+        pull.run();
+        try {
+            for (int read = 0; read < messages; read++) {
+                if (read % batch == 0 && read + batch < messages) {
+                    pull.run();
+                }
+                NatsJetStreamMetaData next =
+                        inbox.nextMessage(TestCluster.PATIENCE).metaData();
+                assertThat(List.of(next.streamSequence(), next.consumerSequence(), messages - next.pendingCount()))
+                        .containsOnly(read + 1L);
+                if (read == messages / 2) {
+                    assertThat(reader.jetStreamManagement()
+                                    .getConsumerInfo("lent", name)
+                                    .getDelivered()
+                                    .getStreamSequence())
+                            .isGreaterThan(read);
+                }
+            }
+        } catch (InterruptedException | IOException | JetStreamApiException failed) {
+            throw new AssertionError(failed);
+        }
     }
 
     @Test

@@ -33,6 +33,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.MemoryErrors;
 import io.tidemark.storage.rocks.RocksStore;
+import io.tidemark.stream.Borrowers;
 import io.tidemark.stream.GroupRuntime;
 import io.tidemark.stream.LeaderLink;
 import io.tidemark.stream.RoutedStreamClient;
@@ -93,7 +94,7 @@ final class StoreStack implements AutoCloseable {
     private final LeadershipHandOver handOver = new LeadershipHandOver();
     private final MetaGroup meta;
     private final StreamGroups groups;
-    private final StreamClient client;
+    private final Borrowers client;
     private final ApiRouter api;
     private final Membership membership;
     private final Reconciler reconciler;
@@ -164,25 +165,26 @@ final class StoreStack implements AutoCloseable {
         SourcingConsumers origins = new SourcingConsumers(
                 others, meta, serverLimits(), config.jetStream().domain());
         meta.watch(origins::update);
+        GroupRuntime runtime = new GroupRuntime(
+                streamThreads,
+                timer,
+                System::nanoTime,
+                wallNanos,
+                random::nextLong,
+                gateway.outbox(),
+                advisories,
+                new InactiveRemoval(meta, advisories::consumerDeleted),
+                origins,
+                others);
         groups = new StreamGroups(
-                new GroupRuntime(
-                        streamThreads,
-                        timer,
-                        System::nanoTime,
-                        wallNanos,
-                        random::nextLong,
-                        gateway.outbox(),
-                        advisories,
-                        new InactiveRemoval(meta, advisories::consumerDeleted),
-                        origins,
-                        others),
+                runtime,
                 new StoreLimits(around.facts().maxMemory(), around.facts().maxStorage()),
                 host::isDiskFull,
                 stores);
         LeaderLink leaderLink = routes == null ? alone : routes;
         RoutedStreamClient routed =
                 new RoutedStreamClient(host.self(), groups, leaderLink, new WantedPlacements(meta.client()), timer);
-        client = routed;
+        client = new Borrowers(host.self().node(), routed, groups::followed, runtime);
 
         RequestLimit requests = new RequestLimit(config.jetStream().maxRequests());
         api = new ApiRouter(
@@ -379,7 +381,7 @@ final class StoreStack implements AutoCloseable {
      * node leads.
      */
     void leave() {
-        groups.retire(RETIREMENT).join();
+        CompletableFuture.allOf(client.leave(), groups.retire(RETIREMENT)).join();
         handOver.of(host);
     }
 

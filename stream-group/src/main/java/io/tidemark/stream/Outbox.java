@@ -1,6 +1,7 @@
 package io.tidemark.stream;
 
 import io.tidemark.storage.Bytes;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** How a stream's leader reaches clients, wherever they are connected. The gateway implements it. Any thread. */
@@ -32,6 +33,16 @@ public interface Outbox {
     /** False while the way to somebody who listens to the subject is full: consumers wait with their next message. */
     default boolean hasRoom(String account, String subject) {
         return true;
+    }
+
+    /** False where somebody on another node listens to the subject. */
+    default boolean staysHere(String account, String subject) {
+        return true;
+    }
+
+    /** Completes once all that was delivered so far has reached the clients' outputs on that node. */
+    default CompletableFuture<?> heardBy(String node) {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Publishes an ordinary message: streams may take it too. */

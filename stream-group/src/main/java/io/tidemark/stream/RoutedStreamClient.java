@@ -218,7 +218,9 @@ public final class RoutedStreamClient implements StreamClient {
                 refused(target, new UnavailableException(notNow.reason(), notNow.detail(), notNow.leader()));
             } else {
                 leaders.put(request.stream(), target);
-                if (request instanceof Pull pull && answer instanceof StreamResponse.Accepted && !target.equals(self)) {
+                if (request instanceof Pull pull
+                        && !(answer instanceof StreamResponse.Refused)
+                        && !target.equals(self)) {
                     takenPulls.add(target, pull, System.nanoTime());
                 }
                 result.complete(Objects.requireNonNull(answer));

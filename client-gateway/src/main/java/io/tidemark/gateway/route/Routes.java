@@ -166,6 +166,12 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     }
 
     @Override
+    public CompletableFuture<?> heardBy(String node) {
+        OutboundLink link = links.up().get(node);
+        return link == null ? Links.super.heardBy(node) : link.call(RouteService.Kind.HEARD, Bytes.EMPTY);
+    }
+
+    @Override
     public boolean isAnyUp() {
         return !links.up().isEmpty();
     }

@@ -65,6 +65,12 @@ final class Audience {
                         .allMatch(there -> hasRoom(match(there.account(), there.subject())));
     }
 
+    /** False where a subscriber is on another node, or may be: in an account that imports the subject. */
+    boolean staysHere(String account, String subject) {
+        Match match = match(account, subject);
+        return match.crossings.length == 0 && match.nodes().findAny().isEmpty();
+    }
+
     private boolean hasRoom(Match match) {
         return match.nodes().allMatch(router.links()::hasRoomForConsumers);
     }

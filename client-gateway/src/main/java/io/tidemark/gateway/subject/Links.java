@@ -1,6 +1,8 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.raft.UnavailableException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The way to the other nodes' subscribers; the route implements it. What one thread announces and sends arrives in order. */
 public interface Links {
@@ -48,6 +50,12 @@ public interface Links {
     /** False where consumers should deliver nothing to the node for now. */
     default boolean hasRoomForConsumers(String node) {
         return true;
+    }
+
+    /** Completes once the node has taken all that was sent to it so far; fails where its link ends first. */
+    default CompletableFuture<?> heardBy(String node) {
+        return CompletableFuture.failedFuture(
+                new UnavailableException(UnavailableException.Reason.UNREACHABLE, "no link to " + node));
     }
 
     /** Tells nodes without a store whether streams take this subject here now: {@link SubjectRouter#count}. */

@@ -2,6 +2,7 @@ package io.tidemark.gateway.subject;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.Outbox;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The way of streams' leaders to clients. Any thread. */
@@ -48,6 +49,16 @@ public final class SubjectOutbox implements Outbox {
     @Override
     public boolean hasRoom(String account, String subject) {
         return router.audience().hasRoom(account, subject);
+    }
+
+    @Override
+    public boolean staysHere(String account, String subject) {
+        return router.audience().staysHere(account, subject);
+    }
+
+    @Override
+    public CompletableFuture<?> heardBy(String node) {
+        return router.links().heardBy(node);
     }
 
     @Override

@@ -5,9 +5,11 @@ import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.proto.AckRecord;
 import io.tidemark.stream.command.proto.AcksRecord;
+import io.tidemark.stream.command.proto.BorrowRecord;
 import io.tidemark.stream.command.proto.DescribeConsumersRecord;
 import io.tidemark.stream.command.proto.DescribeStreamRecord;
 import io.tidemark.stream.command.proto.FlowControlRecord;
+import io.tidemark.stream.command.proto.GiveBackRecord;
 import io.tidemark.stream.command.proto.PullRecord;
 import io.tidemark.stream.command.proto.PullSpecRecord;
 import io.tidemark.stream.command.proto.RequestRecord;
@@ -60,6 +62,15 @@ final class RequestMapping {
         } else if (request instanceof StreamRequest.Unpin unpin) {
             record.setUnpin(
                     UnpinRecord.newBuilder().setConsumer(unpin.consumer()).setGroup(unpin.group()));
+        } else if (request instanceof StreamRequest.Borrow borrow) {
+            record.setBorrow(
+                    BorrowRecord.newBuilder().setConsumer(borrow.consumer()).setNode(borrow.node()));
+        } else if (request instanceof StreamRequest.GiveBack back) {
+            record.setGiveBack(GiveBackRecord.newBuilder()
+                    .setConsumer(back.consumer())
+                    .setLoan(back.loan())
+                    .setDelivered(back.delivered())
+                    .setLast(back.last()));
         } else if (request instanceof StreamRequest.DescribeStream describe) {
             record.setDescribeStream(write(describe));
         } else if (request instanceof StreamRequest.DescribeConsumers describe) {
@@ -98,6 +109,12 @@ final class RequestMapping {
                         stream,
                         record.getUnpin().getConsumer(),
                         record.getUnpin().getGroup());
+            case BORROW ->
+                new StreamRequest.Borrow(
+                        stream,
+                        record.getBorrow().getConsumer(),
+                        record.getBorrow().getNode());
+            case GIVE_BACK -> read(stream, record.getGiveBack());
             case DESCRIBE_STREAM -> read(stream, record.getDescribeStream());
             case DESCRIBE_CONSUMERS ->
                 new StreamRequest.DescribeConsumers(
@@ -107,6 +124,11 @@ final class RequestMapping {
             case READ_MESSAGES -> new StreamRequest.ReadMessages(stream, read(record.getReadMessages()));
             case REQUEST_NOT_SET -> throw new IllegalArgumentException("an unknown stream request");
         };
+    }
+
+    private static StreamRequest read(int stream, GiveBackRecord record) {
+        return new StreamRequest.GiveBack(
+                stream, record.getConsumer(), record.getLoan(), record.getDelivered(), record.getLast());
     }
 
     /** Neighbours go into one record. */

@@ -5,10 +5,11 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.stream.command.proto.AcceptedRecord;
 import io.tidemark.stream.command.proto.ConsumerStatusRecord;
 import io.tidemark.stream.command.proto.ConsumerStatusesRecord;
-import io.tidemark.stream.command.proto.Empty;
 import io.tidemark.stream.command.proto.GroupStatusRecord;
+import io.tidemark.stream.command.proto.LentRecord;
 import io.tidemark.stream.command.proto.MemberRecord;
 import io.tidemark.stream.command.proto.MessagesRecord;
 import io.tidemark.stream.command.proto.NotNowRecord;
@@ -55,8 +56,10 @@ final class ResponseMapping {
             record.setConsumerStatuses(of);
         } else if (response instanceof StreamResponse.Messages messages) {
             record.setMessages(write(messages));
+        } else if (response instanceof StreamResponse.Lent lent) {
+            record.setLent(write(lent));
         } else {
-            record.setAccepted(Empty.getDefaultInstance());
+            record.setAccepted(AcceptedRecord.newBuilder().setLendable(response instanceof StreamResponse.Lendable));
         }
         return record.build();
     }
@@ -64,7 +67,9 @@ final class ResponseMapping {
     static StreamResponse read(ResponseRecord record) {
         return switch (record.getResponseCase()) {
             case REPLIED -> new StreamResponse.Replied(ReplyMapping.read(record.getReplied()));
-            case ACCEPTED -> new StreamResponse.Accepted();
+            case ACCEPTED ->
+                record.getAccepted().getLendable() ? new StreamResponse.Lendable() : new StreamResponse.Accepted();
+            case LENT -> read(record.getLent());
             case REFUSED -> new StreamResponse.Refused(ReplyMapping.read(record.getRefused()));
             case NOT_NOW ->
                 new StreamResponse.NotNow(
@@ -81,6 +86,33 @@ final class ResponseMapping {
             case MESSAGES -> read(record.getMessages());
             case RESPONSE_NOT_SET -> throw new IllegalArgumentException("an unknown stream response");
         };
+    }
+
+    private static LentRecord write(StreamResponse.Lent lent) {
+        return LentRecord.newBuilder()
+                .setLoan(lent.loan())
+                .setAccount(lent.account())
+                .setStreamName(lent.streamName())
+                .setConfig(ProtoBytes.wrap(ConfigCodec.encode(lent.config())))
+                .setConsumerSequence(lent.consumerSequence())
+                .setFrom(lent.from())
+                .setLast(lent.last())
+                .setPending(lent.pending())
+                .setGone(lent.gone())
+                .build();
+    }
+
+    private static StreamResponse read(LentRecord record) {
+        return new StreamResponse.Lent(
+                record.getLoan(),
+                record.getAccount(),
+                record.getStreamName(),
+                ConfigCodec.decodeConsumer(ProtoBytes.unwrap(record.getConfig())),
+                record.getConsumerSequence(),
+                record.getFrom(),
+                record.getLast(),
+                record.getPending(),
+                record.getGone());
     }
 
     private static StreamStatusRecord write(StreamResponse.StreamStatus status) {

@@ -36,8 +36,25 @@ public sealed interface StreamRequest {
         }
     }
 
-    /** A pull request. Answered by {@link StreamResponse.Accepted}; messages and statuses go to {@code reply}. */
+    /**
+     * A pull request. Answered by {@link StreamResponse.Accepted} or {@link StreamResponse.Lendable}; messages and statuses go to
+     * {@code reply}.
+     */
     record Pull(int stream, String consumer, String reply, PullSpec spec) implements StreamRequest {}
+
+    /**
+     * A node wants to serve a consumer from its own replica for a moment. Answered by {@link StreamResponse.Lent}, or by {@link
+     * StreamResponse.Accepted} where the leader keeps it.
+     */
+    record Borrow(int stream, String consumer, String node) implements StreamRequest {}
+
+    /**
+     * The end of a loan.
+     *
+     * @param delivered how many messages the borrower has given out
+     * @param last the stream's sequence of the last of them; 0 where there is none
+     */
+    record GiveBack(int stream, String consumer, long loan, long delivered, long last) implements StreamRequest {}
 
     /**
      * The client's answer to a flow control request of a push consumer.
@@ -111,7 +128,12 @@ public sealed interface StreamRequest {
             int maxBytes,
             long idleHeartbeatNanos,
             Claim claim,
-            String malformed) {}
+            String malformed) {
+        /** The same for another number of messages. */
+        public PullSpec of(int messages) {
+            return new PullSpec(messages, expiresNanos, noWait, maxBytes, idleHeartbeatNanos, claim, malformed);
+        }
+    }
 
     /**
      * What decides between pulls of a consumer with a priority policy.

@@ -21,6 +21,31 @@ public sealed interface StreamResponse {
     /** Taken; what follows goes through the outbox. */
     record Accepted() implements StreamResponse {}
 
+    /** A pull was taken, and its consumer can be borrowed. */
+    record Lendable() implements StreamResponse {}
+
+    /**
+     * A consumer that its leader doesn't serve until it is given back. All that the leader has delivered has reached the borrower.
+     *
+     * @param loan names it when it is given back
+     * @param consumerSequence of the last delivery
+     * @param from the stream's sequence at which to go on
+     * @param last the stream's last sequence
+     * @param pending how many messages between these two pass the consumer's filter
+     * @param gone how many of the stream's sequences have no message: a replica with fewer has yet to apply a removal
+     */
+    record Lent(
+            long loan,
+            String account,
+            String streamName,
+            ConsumerConfig config,
+            long consumerSequence,
+            long from,
+            long last,
+            long pending,
+            long gone)
+            implements StreamResponse {}
+
     record Refused(Rejected reason) implements StreamResponse {}
 
     /** A temporary refusal. {@code leader} is the node to ask instead, where known. */

@@ -1,9 +1,11 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.Outbox;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfig.PriorityPolicy;
 import io.tidemark.stream.model.StoredMessage;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,14 +13,26 @@ import org.jspecify.annotations.Nullable;
  * flow control. Another one is made where the consumer's or the stream's config changes.
  */
 final class ClientMessages {
-    private final LeaderScope scope;
+    /** Five numbers and their dots are seldom longer. */
+    private static final int NUMBERS_CHARS = 56;
+
+    private final Outbox outbox;
+    private final String account;
+    private final String streamName;
     private final ConsumerConfig config;
     private final String ackPrefix;
 
-    ClientMessages(LeaderScope scope, ConsumerConfig config) {
-        this.scope = scope;
+    /** The last message's time, and the same between dots: the messages of a block share it. */
+    private long timeNanos;
+
+    private String time = ".0.";
+
+    ClientMessages(Outbox outbox, String account, String streamName, ConsumerConfig config) {
+        this.outbox = outbox;
+        this.account = account;
+        this.streamName = streamName;
         this.config = config;
-        ackPrefix = "$JS.ACK." + scope.config().name() + "." + config.name() + ".";
+        ackPrefix = "$JS.ACK." + streamName + "." + config.name() + ".";
     }
 
     /**
@@ -28,16 +42,20 @@ final class ClientMessages {
      * @param left how many messages the consumer has yet to deliver
      */
     String ackReply(StoredMessage message, int count, long consumerSequence, long left) {
-        return ackPrefix
-                + count
-                + '.'
-                + message.sequence()
-                + '.'
-                + consumerSequence
-                + '.'
-                + message.timeNanos()
-                + '.'
-                + Math.max(0, left);
+        if (message.timeNanos() != timeNanos) {
+            timeNanos = message.timeNanos();
+            time = "." + timeNanos + ".";
+        }
+        return new StringBuilder(ackPrefix.length() + NUMBERS_CHARS)
+                .append(ackPrefix)
+                .append(count)
+                .append('.')
+                .append(message.sequence())
+                .append('.')
+                .append(consumerSequence)
+                .append(time)
+                .append(Math.max(0, left))
+                .toString();
     }
 
     /** What the delivery takes from a byte budget. */
@@ -59,9 +77,14 @@ final class ClientMessages {
         return deliver(target.subject, target.group, message, ackReply, headers(message));
     }
 
+    /** For a consumer without a priority policy. Returns false where nobody listens. */
+    boolean deliver(String reply, StoredMessage message, String ackReply) {
+        return deliver(reply, null, message, ackReply, headers(message));
+    }
+
     private boolean deliver(String to, @Nullable String queue, StoredMessage message, String ackReply, Bytes headers) {
         Bytes payload = config.headersOnly() ? Bytes.EMPTY : message.payload();
-        return scope.outbox().deliver(scope.account(), to, queue, message.subject(), ackReply, headers, payload);
+        return outbox.deliver(account, to, queue, message.subject(), ackReply, headers, payload);
     }
 
     private Bytes headers(StoredMessage message) {
@@ -75,25 +98,24 @@ final class ClientMessages {
     }
 
     /** Asks the client to say that it has got all up to here. */
-    void askFlowControl(PushTarget target) {
-        String reply = "$JS.FC." + scope.config().name() + "." + config.name() + "." + token();
+    void askFlowControl(PushTarget target, SplittableRandom random) {
+        String reply = "$JS.FC." + streamName + "." + config.name() + "." + token(random);
         target.asked(reply);
         sendPlain(target, reply, Statuses.FLOW_CONTROL_REQUEST);
     }
 
-    private String token() {
-        return Integer.toString(36 * 36 * 36 + scope.random().nextInt(35 * 36 * 36 * 36), 36);
+    private static String token(SplittableRandom random) {
+        return Integer.toString(36 * 36 * 36 + random.nextInt(35 * 36 * 36 * 36), 36);
     }
 
     private void sendPlain(PushTarget target, String reply, Bytes headers) {
-        scope.outbox()
-                .deliver(scope.account(), target.subject, target.group, target.subject, reply, headers, Bytes.EMPTY);
+        outbox.deliver(account, target.subject, target.group, target.subject, reply, headers, Bytes.EMPTY);
     }
 
     /** The answer to an ack whose client waits for one; {@code reply} is empty where it doesn't. */
     void confirm(String reply) {
         if (!reply.isEmpty()) {
-            scope.outbox().deliver(scope.account(), reply, null, reply, "", Bytes.EMPTY, Bytes.EMPTY);
+            outbox.deliver(account, reply, null, reply, "", Bytes.EMPTY, Bytes.EMPTY);
         }
     }
 }

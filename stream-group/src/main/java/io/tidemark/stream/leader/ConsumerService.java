@@ -126,7 +126,8 @@ abstract class ConsumerService {
         inactivity.configure(newConfig.inactiveThresholdNanos(), nowNanos);
         long pauseNanos = newConfig.pauseUntilNanos() - newScope.epochNanos().getAsLong();
         resumesAtNanos = pauseNanos > 0 ? nowNanos + pauseNanos : Long.MAX_VALUE;
-        client = new ClientMessages(newScope, newConfig);
+        client = new ClientMessages(
+                newScope.outbox(), newScope.account(), newScope.config().name(), newConfig);
         if (newConfig.isPush() && targetChanged) {
             push = new PushTarget(newConfig, newScope.config().limits().maxMessageSize(), nowNanos);
             interestChanged(nowNanos);
@@ -292,7 +293,7 @@ abstract class ConsumerService {
             target.lastSentAtNanos = nowNanos;
             client.heartbeat(target, sentConsumerSequence, sentStreamSequence);
             if (wantsAnswer() && target.flowReply.isEmpty()) {
-                client.askFlowControl(target);
+                client.askFlowControl(target, scope.random());
             }
         }
     }
@@ -463,7 +464,7 @@ abstract class ConsumerService {
         }
         PushTarget target = push;
         if (request == null && target != null && target.sent(bytes, nowNanos)) {
-            client.askFlowControl(target);
+            client.askFlowControl(target, scope.random());
         }
     }
 

@@ -150,6 +150,22 @@ final class MessageSource {
         }
     }
 
+    /** Somebody else has given out the next messages, so many, up to {@code last}. Not within the snapshot. */
+    void skip(long taken, long last) {
+        isCounted &= !isRemovedAhead();
+        numPending = Math.max(0, numPending - taken);
+        roughLeft -= taken;
+        cursor = last + 1;
+        readTo = last;
+        ahead.clear();
+        isAtEnd = false;
+    }
+
+    /** True where all that is left to give is found by walking the stream from the cursor on. */
+    boolean isBehindSnapshot() {
+        return cursor > snapshotLast;
+    }
+
     /** How many matching messages are left to give; where there are many, it may be a little behind. */
     long roughlyPending(RunView view) {
         return numPending > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
@@ -164,6 +180,11 @@ final class MessageSource {
             counted();
             roughLeft = numPending / ROUGH_SHARE;
         }
+        return numPending;
+    }
+
+    /** What was left to give when it was last counted, less what was taken since. */
+    long lastCounted() {
         return numPending;
     }
 

@@ -49,6 +49,7 @@ public final class StreamLeader {
     private final Ports ports;
     private final SplittableRandom random;
     private final ServedConsumers consumers = new ServedConsumers();
+    private final Loans loans;
     private final ProgressLog progress;
     private final RetentionTimers retention;
     private final WantedLog wanted;
@@ -75,6 +76,7 @@ public final class StreamLeader {
         this.log = log;
         this.ports = ports;
         random = new SplittableRandom(seed);
+        loans = new Loans(consumers, random);
         progress = new ProgressLog(stream, log, consumers, ports.nowNanos());
         retention = new RetentionTimers(log, ports.epochNanos(), nowNanos);
         finishedJobs = new FinishedJobs(stream, log);
@@ -360,6 +362,10 @@ public final class StreamLeader {
         return true;
     }
 
+    public Loans loans() {
+        return loans;
+    }
+
     /** Ends the pin of a consumer's client. Returns false where there is no such consumer or group here. */
     public boolean unpin(String consumer, String group) {
         ConsumerService service = consumers.named(consumer);
@@ -408,17 +414,21 @@ public final class StreamLeader {
      */
     public void retire(Retirement why, long nowNanos, Runnable then) {
         retiredUntilNanos = nowNanos + RETIREMENT_NANOS;
-        recordAll(MAX_LAST_ENTRIES, nowNanos, () -> {
-            LeaderScope current = scope;
-            boolean isLast = why == Retirement.SHUTDOWN
-                    && current != null
-                    && current.config().replicas() == 1;
-            consumers
-                    .all()
-                    .forEach(service -> service.pulls.endAll(
-                            isLast ? Statuses.SERVER_SHUTDOWN : Statuses.LEADERSHIP_CHANGE, isLast));
-            then.run();
-        });
+        loans.whenBack(
+                name -> true,
+                () -> recordAll(MAX_LAST_ENTRIES, ports.nowNanos().getAsLong(), () -> {
+                    endPulls(why);
+                    then.run();
+                }));
+    }
+
+    private void endPulls(Retirement why) {
+        LeaderScope current = scope;
+        boolean isLast = why == Retirement.SHUTDOWN
+                && current != null
+                && current.config().replicas() == 1;
+        String status = isLast ? Statuses.SERVER_SHUTDOWN : Statuses.LEADERSHIP_CHANGE;
+        consumers.all().forEach(service -> service.pulls.endAll(status, isLast));
     }
 
     /** At most so many entries: a group without a majority records nothing. */
@@ -492,9 +502,11 @@ public final class StreamLeader {
         awaited.tick(nowNanos, blocks.last());
         try (RunView view = new RunView(log, stream)) {
             consumers.tick(nowNanos);
-            if (nowNanos >= retiredUntilNanos) {
+            boolean isServing = nowNanos >= retiredUntilNanos;
+            if (isServing) {
                 serve(view, nowNanos);
             }
+            loans.advance(view, isServing, nowNanos);
             retention.advance(scope, view, nowNanos);
             finishedJobs.advance(view, nowNanos);
             if (deadLetters != null && scope != null) {
@@ -551,6 +563,7 @@ public final class StreamLeader {
             deadline = Math.min(deadline, nextServeNanos);
         }
         deadline = Math.min(deadline, Math.min(feeds.nextDeadlineNanos(), finishedJobs.nextDeadlineNanos()));
+        deadline = Math.min(deadline, loans.nextDeadlineNanos());
         if (deadLetters != null) {
             deadline = Math.min(deadline, deadLetters.nextDeadlineNanos());
         }
@@ -575,6 +588,7 @@ public final class StreamLeader {
         republisher.stop();
         runAll(readyWaits);
         progress.stop();
+        loans.stop(ports.nowNanos().getAsLong());
         awaited.stop();
         feeds.close();
     }

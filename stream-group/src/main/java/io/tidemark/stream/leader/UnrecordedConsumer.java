@@ -4,6 +4,7 @@ import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
 import io.tidemark.stream.command.StreamRequest.Ack;
+import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.leader.Progress.Reached;
 import io.tidemark.stream.leader.Progress.Settling;
 import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
@@ -22,6 +23,8 @@ import java.util.List;
 final class UnrecordedConsumer extends ConsumerService {
     private static final long RECORD_INTERVAL_NANOS = 1_000_000_000L;
 
+    final Appetite appetite = new Appetite();
+
     private final boolean hasFloor;
     /** When something was last sent, since the epoch. */
     private long sentAtNanos;
@@ -35,6 +38,9 @@ final class UnrecordedConsumer extends ConsumerService {
     private boolean isHurried;
 
     private Reach floor;
+
+    /** Another node serves it for now: see {@link Loans}. */
+    private boolean isLent;
 
     UnrecordedConsumer(LeaderScope scope, ConsumerSnapshot snapshot, RunView view, long nowNanos) {
         super(scope, snapshot, nowNanos);
@@ -50,6 +56,12 @@ final class UnrecordedConsumer extends ConsumerService {
 
     /** A position in the stream, and in the consumer's deliveries. */
     private record Reach(long stream, long consumer) {}
+
+    @Override
+    void pull(String reply, PullSpec spec, RunView view, long nowNanos) {
+        super.pull(reply, spec, view, nowNanos);
+        appetite.pulled(BorrowedConsumer.takes(spec, config), nowNanos);
+    }
 
     @Override
     void ack(Ack ack, RunView view, long nowNanos) {
@@ -97,6 +109,19 @@ final class UnrecordedConsumer extends ConsumerService {
     }
 
     @Override
+    void serve(RunView view, long nowNanos) {
+        long before = consumerSequence;
+        if (isLent) {
+            hasMore = false;
+        } else {
+            super.serve(view, nowNanos);
+        }
+        if (consumerSequence != before) {
+            sentAtNanos = scope.epochNanos().getAsLong();
+        }
+    }
+
+    @Override
     boolean serveOne(RunView view, long nowNanos) {
         if (!hasTaker() || isFull()) {
             return false;
@@ -130,14 +155,38 @@ final class UnrecordedConsumer extends ConsumerService {
         source.take();
         consumerSequence++;
         deliveredStream = message.sequence();
-        sentAtNanos = scope.epochNanos().getAsLong();
         reserve(request, bytes);
         sent(request, message.sequence(), consumerSequence, bytes, nowNanos);
         PushTarget target = push;
         if (target != null && isFull() && target.flowReply.isEmpty()) {
-            client.askFlowControl(target); // nothing more is sent before the client answers
+            client.askFlowControl(target, scope.random()); // nothing more is sent before the client answers
         }
         return true;
+    }
+
+    // ---- lending
+
+    /** Delivers nothing until {@link #takeBack}. */
+    void lend() {
+        isLent = true;
+    }
+
+    /** The borrower has given out so many messages, up to the stream's sequence {@code last}. */
+    void takeBack(long delivered, long last, long nowNanos) {
+        isLent = false;
+        hasMore = true;
+        if (delivered > 0) {
+            source.skip(delivered, last);
+            consumerSequence += delivered;
+            deliveredStream = last;
+            sentAtNanos = scope.epochNanos().getAsLong();
+            sent(null, last, consumerSequence, 0, nowNanos);
+        }
+    }
+
+    @Override
+    boolean awaitsAcks() {
+        return isLent;
     }
 
     // ---- recording

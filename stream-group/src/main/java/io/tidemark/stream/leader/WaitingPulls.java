@@ -50,7 +50,7 @@ final class WaitingPulls {
      * @param ackPending messages that wait for an ack
      */
     boolean add(String reply, PullSpec spec, long available, long ackPending, long nowNanos) {
-        String refusal = refusal(spec);
+        String refusal = refusal(spec, config);
         if (!refusal.isEmpty()) {
             send(reply, Statuses.plain(refusal));
             return false;
@@ -94,7 +94,8 @@ final class WaitingPulls {
         return true;
     }
 
-    private String refusal(PullSpec spec) {
+    /** The status that a consumer with this config answers the request with; empty where it takes it. */
+    static String refusal(PullSpec spec, ConsumerConfig config) {
         ConsumerConfig.PullLimits limits = config.pull();
         if (config.isPush()) {
             return Statuses.PUSH_BASED;

@@ -198,6 +198,12 @@ public final class StreamReader {
         return blocks().totals().lastSequence;
     }
 
+    /** How many of the used sequences have no message. It never falls, and grows with each removal. */
+    public long gone() {
+        Totals totals = blocks().totals();
+        return totals.lastSequence - totals.messages;
+    }
+
     /** When the last message was stored, whether it is there or not. */
     public long lastTimeNanos() {
         return totals().lastTimeNanos;

@@ -150,6 +150,8 @@ final class StreamCodecGoldenTest {
             new StreamRequest.Pull(7, "c", "inbox", PULL),
             new StreamRequest.FlowControl(7, "c", "fc", 0, 0),
             new StreamRequest.Unpin(7, "c", "g"),
+            new StreamRequest.Borrow(7, "c", "n2"),
+            new StreamRequest.GiveBack(7, "c", -3, 4, 5),
             new StreamRequest.DescribeStream(7, 3, true, "", 4),
             new StreamRequest.DescribeStream(7, 3, false, null, 0),
             new StreamRequest.DescribeConsumers(7, 3, List.of("a", "b")),
@@ -161,6 +163,8 @@ final class StreamCodecGoldenTest {
     private static final List<StreamResponse> RESPONSES = List.of(
             new StreamResponse.Replied(new StreamReply.FrameGap(2)),
             new StreamResponse.Accepted(),
+            new StreamResponse.Lendable(),
+            new StreamResponse.Lent(-3, "ACC", "S", SampleConfigs.CONSUMER, 1, 2, 3, 4, 5),
             new StreamResponse.Refused(JetStreamApiError.SEALED.rejected()),
             new StreamResponse.NotNow(UnavailableException.Reason.NOT_LEADER, "why", PEER),
             new StreamResponse.NotNow(UnavailableException.Reason.DISK_FULL, "", null),

@@ -30,7 +30,8 @@ final class AcknowledgementsTest {
                 new SplittableRandom(1),
                 () -> 0);
         ConsumerConfig config = TestConfigs.pull("c").acks(policy).build();
-        return new Acknowledgements(pending, settlements, scope, config, new ClientMessages(scope, config));
+        return new Acknowledgements(
+                pending, settlements, scope, config, new ClientMessages(scope.outbox(), scope.account(), "S", config));
     }
 
     /** A message that a client has, and may ack until the time 1000. */

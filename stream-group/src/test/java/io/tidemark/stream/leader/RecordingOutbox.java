@@ -14,6 +14,9 @@ final class RecordingOutbox implements Outbox {
     final Set<String> silent = new HashSet<>();
     final Set<String> full = new HashSet<>();
 
+    /** Subjects that have a listener on another node. */
+    final Set<String> away = new HashSet<>();
+
     /** A message on its way to a client. */
     record Sent(String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
         boolean isStatus() {
@@ -74,6 +77,11 @@ final class RecordingOutbox implements Outbox {
     @Override
     public boolean hasRoom(String account, String subject) {
         return !full.contains(subject);
+    }
+
+    @Override
+    public boolean staysHere(String account, String subject) {
+        return !away.contains(subject);
     }
 
     @Override

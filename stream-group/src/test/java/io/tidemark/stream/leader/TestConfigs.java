@@ -77,6 +77,7 @@ final class TestConfigs {
         private int maxWaiting = 512;
         private int maxBatch;
         private boolean headersOnly;
+        private boolean isOrdered;
         private Push push = new Push("", "", 0, false);
         private long inactiveThresholdNanos;
         private long rateLimit;
@@ -91,6 +92,12 @@ final class TestConfigs {
         Draft acks(AckPolicy policy) {
             ackPolicy = policy;
             return this;
+        }
+
+        /** As clients make it for reading in order. */
+        Draft ordered() {
+            isOrdered = true;
+            return acks(AckPolicy.NONE);
         }
 
         Draft from(Start newStart) {
@@ -177,7 +184,7 @@ final class TestConfigs {
         ConsumerConfig build() {
             return new ConsumerConfig(
                     name,
-                    NamedBy.DURABLE,
+                    isOrdered ? NamedBy.NAME : NamedBy.DURABLE,
                     "",
                     start,
                     ackPolicy,
@@ -195,7 +202,7 @@ final class TestConfigs {
                     push,
                     inactiveThresholdNanos,
                     0,
-                    false,
+                    isOrdered,
                     false,
                     metadata,
                     priority,

@@ -1,0 +1,132 @@
+package io.tidemark.stream.leader;
+
+import io.tidemark.storage.View;
+import io.tidemark.stream.Outbox;
+import io.tidemark.stream.command.StreamRequest.GiveBack;
+import io.tidemark.stream.command.StreamRequest.PullSpec;
+import io.tidemark.stream.command.StreamResponse.Lent;
+import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.state.Departure;
+import io.tidemark.stream.state.MessageCursor;
+import io.tidemark.stream.state.StreamReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer that a follower serves for a moment, from one view of its own replica ({@link Loans}). It does the plain case alone:
+ * a pull that gets its messages at once. Whatever has to wait, to end with a status or to search is left to the leader. One thread
+ * at a time; close it.
+ */
+public final class BorrowedConsumer implements AutoCloseable {
+    /** How long a loan is used, from when it was offered. Others' pulls, and questions about the consumer, wait that long. */
+    public static final long SERVED_NANOS = 100_000_000L;
+
+    /** The last messages come from the leader, who alone knows exactly how many are left. */
+    static final long LEFT_TO_LEADER = 1000;
+
+    private static final int MIN_BATCH = 20;
+    private static final int MAX_BATCH = 5000;
+
+    /** Behind so many messages that don't pass the filter, the leader's index finds the next one sooner. */
+    private static final int MAX_PASSED_OVER = 4096;
+
+    private final int stream;
+    private final Lent lent;
+    private final Outbox outbox;
+    private final SubjectFilter filter;
+    private final ClientMessages client;
+
+    private @Nullable View view;
+    private @Nullable MessageCursor messages;
+    private long delivered;
+    private long last;
+
+    public BorrowedConsumer(int stream, Lent lent, Outbox outbox) {
+        this.stream = stream;
+        this.lent = lent;
+        this.outbox = outbox;
+        filter = SubjectFilter.of(lent.config().filterSubjects());
+        client = new ClientMessages(outbox, lent.account(), lent.streamName(), lent.config());
+    }
+
+    /** Whether a pull is one of the plain ones. */
+    static boolean takes(PullSpec spec, ConsumerConfig config) {
+        return spec.batch() >= MIN_BATCH
+                && spec.batch() <= MAX_BATCH
+                && spec.maxBytes() == 0
+                && spec.expiresNanos() >= 0
+                && WaitingPulls.refusal(spec, config).isEmpty();
+    }
+
+    /** Takes the view over. Nothing is served from a replica that holds messages which the leader has removed. */
+    public void readFrom(View replica) {
+        view = replica;
+        StreamReader reader = new StreamReader(replica, stream);
+        if (reader.gone() >= lent.gone()
+                && !reader.awaitsRepair()
+                && reader.doomed().isEmpty()
+                && !Departure.isDone(replica, stream)) {
+            messages = reader.scan(SubjectFilter.ALL, lent.from());
+        }
+    }
+
+    /** Gives the pull as many messages as it can. Where that isn't all, it must not be asked again. */
+    public void serve(String reply, PullSpec spec) {
+        MessageCursor cursor = messages;
+        long goal = delivered + spec.batch();
+        if (cursor == null
+                || goal > lent.pending() - LEFT_TO_LEADER
+                || !takes(spec, lent.config())
+                || !outbox.staysHere(lent.account(), reply)) {
+            return;
+        }
+        while (delivered < goal) {
+            StoredMessage message = next(cursor);
+            if (message == null || !deliver(reply, message)) {
+                return;
+            }
+            delivered++;
+            last = message.sequence();
+        }
+    }
+
+    private @Nullable StoredMessage next(MessageCursor cursor) {
+        for (int passedOver = 0; passedOver < MAX_PASSED_OVER && cursor.next(); passedOver++) {
+            StoredMessage message = cursor.message();
+            if (message.sequence() > lent.last()) {
+                return null;
+            }
+            if (filter.isAll() || filter.matches(message.subject())) {
+                return message;
+            }
+        }
+        return null;
+    }
+
+    private boolean deliver(String reply, StoredMessage message) {
+        long number = delivered + 1;
+        return client.deliver(
+                reply, message, client.ackReply(message, 1, lent.consumerSequence() + number, lent.pending() - number));
+    }
+
+    /** How many messages it has given out. */
+    public long delivered() {
+        return delivered;
+    }
+
+    /** What tells the leader where to go on. */
+    public GiveBack giveBack() {
+        return new GiveBack(stream, lent.config().name(), lent.loan(), delivered, last);
+    }
+
+    @Override
+    public void close() {
+        if (messages != null) {
+            messages.close();
+        }
+        if (view != null) {
+            view.close();
+        }
+    }
+}
