@@ -9,9 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.impl.PrivateFields;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.DataBlockingQueue;
+import org.apache.ratis.server.raftlog.segmented.LogWorker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +30,13 @@ final class Closing {
         void run() throws IOException;
     }
 
-    /** What writes a log: {@code tasks} are those that its thread hasn't taken yet. */
-    record Worker(BooleanSupplier isOpen, DataBlockingQueue<?> tasks, Thread thread) {
+    /** What writes a log. */
+    record Worker(BooleanSupplier isOpen, BooleanSupplier hasNoTasks, Thread thread) {
         /** An interrupted write would close its file, so the order matters: no more tasks come, none is left, it waits. */
         void wakeIfDone() {
-            if (!isOpen.getAsBoolean() && tasks.isEmpty() && thread.getState() == Thread.State.TIMED_WAITING) {
+            if (!isOpen.getAsBoolean()
+                    && hasNoTasks.getAsBoolean()
+                    && thread.getState() == Thread.State.TIMED_WAITING) {
                 thread.interrupt();
             }
         }
@@ -49,18 +50,12 @@ final class Closing {
             if (division != null && thread != null) {
                 try {
                     RaftLog log = division.getRaftLog();
-                    DataBlockingQueue<?> tasks = (DataBlockingQueue<?>) read(read(log, "fileLogWorker"), "queue");
-                    workers.add(new Worker(log::isOpened, tasks, thread));
+                    workers.add(new Worker(log::isOpened, new LogWorker(log)::hasNoTasks, thread));
                 } catch (RuntimeException e) {
                     LOG.warn("closing takes a second longer group={}", group.id(), e);
                 }
             }
         }
-    }
-
-    /** Ratis tells nobody what its log has still to do. */
-    private static Object read(Object owner, String name) {
-        return PrivateFields.value(PrivateFields.field(owner.getClass(), name), owner);
     }
 
     /** Runs the action, and wakes up the logs' threads on another one. */

@@ -119,7 +119,7 @@ final class Divisions {
             LogBuffer buffer = LogBuffer.of(division.getRaftLog());
             group.machine().buffer(buffer);
             buffer.shrink();
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             group.machine().buffer(null);
             LOG.warn("the log keeps its large buffer group={}", group.id(), e);
         }

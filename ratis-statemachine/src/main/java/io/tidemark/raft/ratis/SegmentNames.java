@@ -1,13 +1,11 @@
 package io.tidemark.raft.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.impl.PrivateFields;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.raftlog.segmented.LogWorker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +13,10 @@ import org.jspecify.annotations.Nullable;
  * name, nor that it has deleted or shortened others. It writes to a new one after each of these. Used by the log's thread.
  */
 final class SegmentNames {
-    private static final Field WORKER = PrivateFields.field(SegmentedRaftLog.class, "fileLogWorker");
-    private static final Field WRITTEN = PrivateFields.field(WORKER.getType(), "out");
-
     private final Path directory;
     private final Disk disk;
     private final Supplier<@Nullable Division> division;
-    private @Nullable Object worker;
+    private @Nullable LogWorker worker;
 
     /** What Ratis wrote to at the last sync. */
     private @Nullable Object synced;
@@ -51,8 +46,8 @@ final class SegmentNames {
     private @Nullable Object written() {
         Division open = worker == null ? division.get() : null;
         if (open != null) {
-            worker = PrivateFields.value(WORKER, open.getRaftLog());
+            worker = new LogWorker(open.getRaftLog());
         }
-        return worker == null ? null : PrivateFields.value(WRITTEN, worker);
+        return worker == null ? null : worker.file();
     }
 }

@@ -19,7 +19,7 @@ class ClosingTest {
         WaitingThread writer = new WaitingThread();
         writer.start();
         Await.until(() -> writer.getState() == Thread.State.TIMED_WAITING, writer::getState);
-        Closing.Worker worker = new Closing.Worker(isOpen::get, tasks, writer);
+        Closing.Worker worker = new Closing.Worker(isOpen::get, tasks::isEmpty, writer);
 
         worker.wakeIfDone();
         tasks.offer("write");

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
 import org.apache.ratis.util.AutoCloseableLock;
-import org.apache.ratis.util.DataBlockingQueue;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -29,32 +28,21 @@ public final class LogBuffer {
     private static final int OVERHEAD_BYTES = 1 << 10;
 
     private final SegmentedRaftLog log;
-    private final SegmentedRaftLogWorker worker;
-    private final DataBlockingQueue<SegmentedRaftLog.Task> tasks;
+    private final LogWorker worker;
     private final Field buffer = field(SegmentedRaftLogWorker.class, "writeBuffer");
-    private final Field file = field(SegmentedRaftLogWorker.class, "out");
 
     // Guarded by the log's write lock.
     private int bytes;
     private long neededAtNanos;
 
-    private LogBuffer(SegmentedRaftLog log) throws ReflectiveOperationException {
+    private LogBuffer(SegmentedRaftLog log) {
         this.log = log;
-        worker = (SegmentedRaftLogWorker)
-                field(SegmentedRaftLog.class, "fileLogWorker").get(log);
-        tasks = tasks(worker);
-        bytes = ((ByteBuffer) buffer.get(worker)).capacity();
-    }
-
-    @SuppressWarnings("unchecked") // As it is declared there.
-    private static DataBlockingQueue<SegmentedRaftLog.Task> tasks(SegmentedRaftLogWorker worker)
-            throws ReflectiveOperationException {
-        return (DataBlockingQueue<SegmentedRaftLog.Task>)
-                field(SegmentedRaftLogWorker.class, "queue").get(worker);
+        worker = new LogWorker(log);
+        bytes = ((ByteBuffer) value(buffer, worker.ratis)).capacity();
     }
 
     /** Throws where this version of Ratis is built in another way. */
-    public static LogBuffer of(RaftLog log) throws ReflectiveOperationException {
+    public static LogBuffer of(RaftLog log) {
         return new LogBuffer((SegmentedRaftLog) log);
     }
 
@@ -72,7 +60,8 @@ public final class LogBuffer {
 
     /** On the log's thread, before it writes the buffer out: a new segment gets its {@link SegmentWriting}. */
     public void flushing() throws IOException {
-        if (value(file, worker) instanceof SegmentedRaftLogOutputStream open) {
+        SegmentedRaftLogOutputStream open = worker.file();
+        if (open != null) {
             SegmentWriting.takeOver(open);
         }
     }
@@ -95,8 +84,8 @@ public final class LogBuffer {
         ByteBuffer next = ByteBuffer.allocateDirect(newBytes);
         boolean taken = false;
         try {
-            while (!taken && log.isOpened() && worker.isAlive()) {
-                taken = tasks.offer(new Exchange(next), TimeDuration.ONE_SECOND);
+            while (!taken && log.isOpened() && worker.ratis.isAlive()) {
+                taken = worker.tasks().offer(new Exchange(next), TimeDuration.ONE_SECOND);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,14 +107,15 @@ public final class LogBuffer {
 
         @Override
         void execute() throws IOException {
-            ByteBuffer before = (ByteBuffer) value(buffer, worker);
+            ByteBuffer before = (ByteBuffer) value(buffer, worker.ratis);
             if (before.position() != 0) {
                 throw new IOException("the log's buffer isn't empty between two tasks");
             }
-            if (value(file, worker) instanceof SegmentedRaftLogOutputStream open) {
+            SegmentedRaftLogOutputStream open = worker.file();
+            if (open != null) {
                 SegmentWriting.useBuffer(open, next);
             }
-            set(buffer, worker, next);
+            set(buffer, worker.ratis, next);
             PlatformDependent.freeDirectBuffer(before);
         }
 

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.impl.PrivateFields;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,7 @@ public final class LogCache {
     private LogCache(SegmentedRaftLog log) {
         this.log = log;
         segments = log.getRaftLogCache();
-        worker = (SegmentedRaftLogWorker)
-                PrivateFields.value(PrivateFields.field(SegmentedRaftLog.class, "fileLogWorker"), log);
+        worker = new LogWorker(log).ratis;
     }
 
     /** Throws where this version of Ratis is built in another way. */

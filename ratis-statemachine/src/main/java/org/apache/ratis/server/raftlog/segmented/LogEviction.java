@@ -19,7 +19,6 @@ import org.apache.ratis.util.AwaitToRun;
  */
 public final class LogEviction extends AwaitToRun {
     private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
-    private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
 
     private final SegmentedRaftLog log;
     private final DivisionInfo member;
@@ -53,7 +52,7 @@ public final class LogEviction extends AwaitToRun {
         AutoCloseableLock held = log.writeLock();
         try {
             if (log.isOpened()) {
-                long written = ((SegmentedRaftLogWorker) value(WORKER, log)).getSafeCacheEvictIndex();
+                long written = new LogWorker(log).ratis.getSafeCacheEvictIndex();
                 log.getRaftLogCache()
                         .evictCache(member.getFollowerNextIndices(), written, member.getLastAppliedIndex());
             }
