@@ -101,7 +101,13 @@ final class LeaderRequests {
             return whenReady(hosted, group, request, (leader, answer) -> take(leader, group, acks, answer));
         }
         if (request instanceof StreamRequest.Pull pull) {
-            return whenReady(hosted, group, request, (leader, answer) -> answer.accept(take(leader, pull)));
+            return whenReady(
+                    hosted,
+                    group,
+                    request,
+                    (leader, answer) -> leader.whenServed(
+                            pull.consumer(),
+                            () -> answer.accept(leader.isStopped() ? notLeader(group) : take(leader, pull))));
         }
         if (request instanceof StreamRequest.Borrow borrow) {
             return lend(hosted, group, borrow);
@@ -119,7 +125,7 @@ final class LeaderRequests {
             return tell(hosted, group, request, leader -> leader.unpin(unpin.consumer(), unpin.group()));
         }
         if (request instanceof DescribeStream describe) {
-            return applied(hosted, group, describe.stream(), describe.atLeastRevision())
+            return counted(hosted, group, describe.stream(), describe.atLeastRevision())
                     .thenCompose(leader -> group.read()
                             .thenApplyAsync(
                                     reading(
@@ -294,6 +300,25 @@ final class LeaderRequests {
     /** Completes once the stream's log holds what the meta group wanted at that revision. */
     CompletableFuture<StreamLeader> applied(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, long revision) {
+        return reached(hosted, group, stream, (leader, then) -> leader.whenApplied(revision, then));
+    }
+
+    /** As {@link #applied}; also waits a moment for a removal in steps, which the stream's counts follow. */
+    private CompletableFuture<StreamLeader> counted(
+            HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, long revision) {
+        return reached(
+                hosted,
+                group,
+                stream,
+                (leader, then) -> leader.whenApplied(revision, () -> leader.whenCounted(now(), then)));
+    }
+
+    /** Completes once the leader has recorded the acks that it holds, and the wait is over. */
+    private CompletableFuture<StreamLeader> reached(
+            HostedGroup hosted,
+            Group<StreamEntry, StreamReply> group,
+            int stream,
+            BiConsumer<StreamLeader, Runnable> wait) {
         CompletableFuture<StreamLeader> reached = new CompletableFuture<>();
         hosted.withLeader(stream, leader -> {
             if (leader == null) {
@@ -302,7 +327,7 @@ final class LeaderRequests {
             }
             leader.recordHeld(
                     now(),
-                    () -> leader.whenApplied(revision, () -> {
+                    () -> wait.accept(leader, () -> {
                         if (leader.isStopped()) {
                             reached.completeExceptionally(refusal(group));
                         } else {

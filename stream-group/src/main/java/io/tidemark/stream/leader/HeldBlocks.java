@@ -70,6 +70,11 @@ final class HeldBlocks {
         mayHoldDoomed = true;
     }
 
+    /** False where {@link #holdsDoomed} is known to be. */
+    boolean mayHoldDoomed() {
+        return mayHoldDoomed;
+    }
+
     /** Whether some messages are still found although they are removed for clients. */
     boolean holdsDoomed(RunView view) {
         mayHoldDoomed = mayHoldDoomed && !view.reader().doomed().isEmpty();

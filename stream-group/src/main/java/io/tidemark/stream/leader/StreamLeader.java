@@ -62,6 +62,7 @@ public final class StreamLeader {
 
     private final AwaitedMessages awaited = new AwaitedMessages();
 
+    private final AwaitedCounts counts = new AwaitedCounts();
     private OriginFeeds feeds = OriginFeeds.NONE;
     private @Nullable DeadLetterOffice deadLetters;
     private @Nullable LeaderScope scope;
@@ -146,6 +147,28 @@ public final class StreamLeader {
             then.run();
         } else {
             readyWaits.add(then);
+        }
+    }
+
+    /** Runs {@code then} once a consumer that is wanted is served, or this has stopped; at once for any other. */
+    public void whenServed(String consumer, Runnable then) {
+        WantedStream target = wanted.wanted();
+        if (target != null
+                && !isStopped
+                && consumers.named(consumer) == null
+                && target.consumers().containsKey(consumer)) {
+            wanted.whenReached(target.metaRevision(), then);
+        } else {
+            then.run();
+        }
+    }
+
+    /** Runs {@code then} once the stream's counts leave out all that is hidden, or after a while. */
+    public void whenCounted(long nowNanos, Runnable then) {
+        if (isStopped || !blocks.mayHoldDoomed()) {
+            then.run();
+        } else {
+            counts.add(nowNanos, then);
         }
     }
 
@@ -509,6 +532,7 @@ public final class StreamLeader {
             loans.advance(view, isServing, nowNanos);
             retention.advance(scope, view, nowNanos);
             finishedJobs.advance(view, nowNanos);
+            counts.advance(() -> blocks.holdsDoomed(view), nowNanos);
             if (deadLetters != null && scope != null) {
                 deadLetters.advance(scope, view, nowNanos);
             }
@@ -563,7 +587,7 @@ public final class StreamLeader {
             deadline = Math.min(deadline, nextServeNanos);
         }
         deadline = Math.min(deadline, Math.min(feeds.nextDeadlineNanos(), finishedJobs.nextDeadlineNanos()));
-        deadline = Math.min(deadline, loans.nextDeadlineNanos());
+        deadline = Math.min(deadline, Math.min(loans.nextDeadlineNanos(), counts.nextDeadlineNanos()));
         if (deadLetters != null) {
             deadline = Math.min(deadline, deadLetters.nextDeadlineNanos());
         }
@@ -590,6 +614,7 @@ public final class StreamLeader {
         progress.stop();
         loans.stop(ports.nowNanos().getAsLong());
         awaited.stop();
+        counts.advance(() -> false, Long.MAX_VALUE);
         feeds.close();
     }
 

@@ -10,7 +10,9 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,27 @@ final class DoomedMessagesTest {
 
         assertThat(stream.stored()).hasSize(3000);
         assertThat(stream.taken()).containsExactly("inbox: s.1#12999 x1");
+    }
+
+    @Test
+    void whoAsksForCountsWaitsUntilWhatIsHiddenHasGoneAndAtMostASecond() {
+        LeaderHarness stream = expiring();
+        List<Integer> counts = new ArrayList<>();
+        Runnable ask = () -> stream.leader()
+                .whenCounted(stream.nowNanos, () -> counts.add(stream.stored().size()));
+
+        ask.run();
+        stream.nowNanos += LeaderHarness.SECOND / 2;
+        ask.run();
+        stream.run();
+        assertThat(counts).isEmpty();
+        stream.nowNanos += LeaderHarness.SECOND / 2;
+        stream.run();
+        assertThat(counts).containsExactly(15_001);
+        stream.settle();
+        ask.run();
+
+        assertThat(counts).containsExactly(15_001, 1, 1);
     }
 
     @Test

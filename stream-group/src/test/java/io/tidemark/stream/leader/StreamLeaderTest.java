@@ -15,6 +15,7 @@ import io.tidemark.stream.model.ConsumerConfig.Start;
 import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,22 @@ final class StreamLeaderTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
     /** Otherwise an image between the two, of another leader, could still give the subject back. */
+    @Test
+    void aConsumerThatIsOnItsWayIntoTheLogIsWaitedForAndAnUnknownOneIsNot() {
+        LeaderHarness young = new LeaderHarness(LeaderFixtures.stream());
+        List<String> served = new ArrayList<>();
+        young.wantConsumer(TestConfigs.pull("coming").build());
+        young.run();
+
+        for (String name : List.of("coming", "unknown")) {
+            young.leader().whenServed(name, () -> served.add(name));
+        }
+        assertThat(served).containsExactly("unknown");
+        young.settle();
+
+        assertThat(served).containsExactly("unknown", "coming");
+    }
+
     @Test
     void whatWasGivenUpReachesTheLogEvenWhereItHoldsThatConfigAlready() {
         long before = stream.appliedRevision();
