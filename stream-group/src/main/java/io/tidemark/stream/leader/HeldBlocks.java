@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a stream's messages for its consumers: in the blocks that are in memory, or in the store, of which a block is read
- * once for all messages in it. What it holds belongs to the node's {@link BlockCache}, which may take it away at any time.
+ * once for all messages in it. What it holds belongs to the node's {@link BlockCache}, which may take it away at any time. A
+ * block goes back sooner where nothing in it lives, or a lone reader has passed it: neither should push out what others need.
  */
 final class HeldBlocks {
     /** Places of blocks that the cache took away are dropped once there are so many. */
@@ -25,6 +26,10 @@ final class HeldBlocks {
     private boolean mayHoldDoomed = true;
     private boolean mayAwaitRepair = true;
     private long last;
+
+    /** No message is before it. */
+    private long first;
+
     private int sweptAbove = MIN_SWEPT;
 
     HeldBlocks(BlockCache cache, long last) {
@@ -39,13 +44,13 @@ final class HeldBlocks {
 
     /** Returns false where the block was known before. */
     boolean arrived(MessagesArrived arrived, boolean isRead) {
-        long first = arrived.firstSequence();
-        if (first <= last) {
+        long from = arrived.firstSequence();
+        if (from <= last) {
             return false;
         }
-        last = first + arrived.block().count() - 1;
+        last = from + arrived.block().count() - 1;
         if (isRead) {
-            hold(new Block(first, arrived.timeNanos(), new BitSet(), cache.hold(arrived.block()), last));
+            hold(new Block(from, arrived.timeNanos(), new BitSet(), cache.hold(arrived.block()), last));
         }
         return true;
     }
@@ -101,11 +106,25 @@ final class HeldBlocks {
         Map.Entry<Long, Block> start = blocks.floorEntry(range.first());
         long from = start == null ? range.first() : start.getKey();
         for (Block block : blocks.subMap(from, true, range.last(), true).values()) {
-            long first = Math.max(block.first, range.first());
+            long begin = Math.max(block.first, range.first());
             long end = Math.min(block.last, range.last()) + 1;
-            if (first < end) {
-                block.deleted.set((int) (first - block.first), (int) (end - block.first));
+            if (begin < end) {
+                block.deleted.set((int) (begin - block.first), (int) (end - block.first));
+                if (block.isEmptyFrom(block.first)) {
+                    cache.release(block.held);
+                }
             }
+        }
+    }
+
+    /** A consumer has taken the message that was found last. */
+    void taken(long sequence) {
+        Block block = recent;
+        if (block != null
+                && block.holds(sequence)
+                && --block.takenUntilPassed == 0
+                && block.isEmptyFrom(sequence + 1)) {
+            cache.release(block.held);
         }
     }
 
@@ -113,12 +132,17 @@ final class HeldBlocks {
     @Nullable
     StoredMessage find(long sequence, RunView view) {
         Block block = holding(sequence);
+        if (sequence < first || block != null && block.deleted.get((int) (sequence - block.first))) {
+            return null;
+        }
         MessageBlock content = block == null ? null : block.held.block();
         if (block == null || content == null) {
             StoredBlock stored = view.reader().blockOf(sequence);
             if (stored == null) {
+                first = view.reader().firstSequence();
                 return null;
             }
+            boolean isWantedAgain = block != null;
             content = stored.block();
             block = new Block(
                     stored.firstSequence(),
@@ -126,12 +150,12 @@ final class HeldBlocks {
                     stored.deleted(),
                     cache.hold(content),
                     stored.firstSequence() + content.count() - 1);
+            block.takenUntilPassed = isWantedAgain ? 0 : content.count() - block.deleted.cardinality();
             if (!awaitsRepair(view)) {
                 hold(block);
             }
         }
-        int index = (int) (sequence - block.first);
-        return block.deleted.get(index) ? null : block.message(content, index);
+        return block.message(content, (int) (sequence - block.first));
     }
 
     private @Nullable Block holding(long sequence) {
@@ -163,6 +187,9 @@ final class HeldBlocks {
         private final BitSet deleted;
         private final BlockCache.Held held;
 
+        /** How many a lone reader has yet to take; below 1 for a block that stays behind its readers. */
+        private long takenUntilPassed;
+
         private Block(long first, long timeNanos, BitSet deleted, BlockCache.Held held, long last) {
             this.first = first;
             this.last = last;
@@ -173,6 +200,10 @@ final class HeldBlocks {
 
         private boolean holds(long sequence) {
             return sequence >= first && sequence <= last;
+        }
+
+        private boolean isEmptyFrom(long sequence) {
+            return deleted.nextClearBit((int) (sequence - first)) > last - first;
         }
 
         private StoredMessage message(MessageBlock content, int index) {

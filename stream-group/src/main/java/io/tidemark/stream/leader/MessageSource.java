@@ -141,6 +141,7 @@ final class MessageSource {
     void take() {
         long taken = ahead.first();
         ahead.removeFirst();
+        blocks.taken(taken);
         // Once the cursor is behind it, a removal no longer shows that the count is too high.
         isCounted &= taken == cursor || !isRemovedAhead();
         cursor = taken + 1;

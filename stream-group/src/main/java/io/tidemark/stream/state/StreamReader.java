@@ -198,6 +198,11 @@ public final class StreamReader {
         return blocks().totals().lastSequence;
     }
 
+    /** No message was before it when this was first asked. */
+    public long firstSequence() {
+        return blocks().totals().firstSequence;
+    }
+
     /** How many of the used sequences have no message. It never falls, and grows with each removal. */
     public long gone() {
         Totals totals = blocks().totals();

@@ -10,8 +10,11 @@ import io.tidemark.storage.View;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
+import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,39 @@ final class HeldBlocksTest {
 
         assertThat(once).isPositive();
         assertThat(readBytes).isEqualTo(once);
+    }
+
+    @Test
+    void aLoneReaderLeavesNothingInTheCacheAndASecondOneDoes() {
+        for (int block = 0; block < 3; block++) {
+            stream.publish(Collections.nCopies(MESSAGES, "s.x").toArray(String[]::new));
+        }
+        for (String reader : List.of("first", "second")) {
+            stream.consumer(TestConfigs.pull(reader).acks(AckPolicy.NONE).build());
+        }
+
+        stream.pull("first", "inbox", 3 * MESSAGES);
+        assertThat(stream.blocks.bytes()).isZero();
+        stream.pull("second", "inbox", 3 * MESSAGES);
+
+        assertThat(stream.blocks.bytes()).isPositive();
+        assertThat(stream.taken()).hasSize(6 * MESSAGES);
+    }
+
+    @Test
+    void aBlockLeavesTheCacheWithItsLastMessage() {
+        LeaderHarness queue = new LeaderHarness(TestConfigs.stream(Retention.WORK_QUEUE));
+        queue.consumer(TestConfigs.pull("c").build()).publish("s.a", "s.b");
+        queue.pull("c", "inbox", 2);
+        queue.settle();
+
+        queue.ack("c", AckKind.ACK, 2);
+        queue.settle();
+        assertThat(queue.blocks.bytes()).isPositive();
+        queue.ack("c", AckKind.ACK, 1);
+        queue.settle();
+
+        assertThat(queue.blocks.bytes()).isZero();
     }
 
     @Test
