@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.SessionInfo;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,36 @@ class FullMemoryTest {
                 .extracting(SessionInfo::reason)
                 .allMatch(reason -> reason.startsWith("Slow Consumer"));
         assertThat(memory.isExceeded()).isFalse();
+    }
+
+    @Test
+    void clientsThatStopWithinLargeMessagesAreClosedAndHealthyClientsStay() throws IOException {
+        RawClient healthy = gateway.client();
+        healthy.send("SUB a 1\r\n");
+        List<RawClient> stopped = new ArrayList<>();
+        // The last ones fill the memory, and the first ones hold most: nobody is closed while it writes.
+        for (int i = 0; i < 30; i++) {
+            int size = i < 24 ? 1_000_000 : 500_000;
+            long before = memory.inputs().heldBytes();
+            stopped.add(gateway.client());
+            stopped.get(i).send("PUB a " + size + "\r\n" + "x".repeat(size - 1));
+            if (i < 24) {
+                Conditions.until("the part has arrived", () -> memory.inputs().heldBytes() >= before + size);
+            }
+        }
+
+        Conditions.until(
+                "some are closed", () -> !gateway.get().sessions().closed().isEmpty());
+        Conditions.until("there is room again", () -> !memory.isExceeded());
+        assertThat(gateway.get().sessions().closed())
+                .extracting(SessionInfo::reason)
+                .containsOnly("Read Error");
+        healthy.send("PUB a 1\r\nx\r\n");
+        assertThat(healthy.barrier()).isEqualTo("MSG a 1 1\r\nx\r\n");
+        for (RawClient client : stopped) {
+            client.close();
+        }
+        Conditions.until("their parts are free", () -> memory.inputs().heldBytes() < 1000);
     }
 
     @Test

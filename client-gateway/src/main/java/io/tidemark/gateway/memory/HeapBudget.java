@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One budget for all that clients make the node hold: what waits in their connections' outputs and in links to other nodes,
- * messages that streams haven't taken, subscriptions. Outputs may use whatever the others leave; where all together is too much, somebody has to make room.
+ * messages that have arrived in part or that streams haven't taken, subscriptions. Outputs may use whatever the others leave; where all together is too much, somebody has to make room.
  */
 public final class HeapBudget {
     private static final int PERCENT_OF_HEAP = 60;
@@ -15,6 +15,7 @@ public final class HeapBudget {
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
     private final Share outputs;
+    private final Share inputs;
     private final SharedArrays payloads;
     private final Share frames;
     private final Share subscriptions;
@@ -24,6 +25,7 @@ public final class HeapBudget {
     public HeapBudget(long maxBytes) {
         this.maxBytes = maxBytes;
         this.outputs = new Share(maxBytes);
+        this.inputs = new Share(maxBytes);
         this.payloads = new SharedArrays(outputs);
         this.frames = new Share(maxBytes / 100 * PERCENT_FOR_FRAMES);
         this.subscriptions = new Share(maxBytes / 100 * PERCENT_FOR_SUBSCRIPTIONS);
@@ -47,6 +49,11 @@ public final class HeapBudget {
     /** What waits to be written to clients. */
     public Share outputs() {
         return outputs;
+    }
+
+    /** Messages of which only a part has arrived. */
+    public Share inputs() {
+        return inputs;
     }
 
     /** The large payloads among the {@link #outputs}. */

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.SessionOutput.Fill;
 import io.tidemark.gateway.session.SessionOutput.News;
 import io.tidemark.gateway.subject.Burst;
@@ -66,6 +67,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     private volatile @Nullable Farewell farewell;
     private boolean toldConnectInfo;
     private boolean decoding;
+
+    /** What the decoder holds of a message that isn't complete. */
+    private volatile int unfinishedBytes;
+
+    private final HeapBudget.Meter unfinished;
     private final Deque<ByteBuffer> unread = new ArrayDeque<>(1);
     private final Runnable decodeUnread = this::decodeUnread;
 
@@ -89,6 +95,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
                         setup.limits().maxPayload())
                 : new NatsDecoder(
                         setup.limits().maxControlLine(), setup.limits().maxPayload());
+        unfinished = setup.memory().inputs().meter();
         client = new KnownClient(setup, loop, admission.isOfLeafs());
         speaker = new Speaker(output, this::react, client, trace, this);
         pings = new PingTimer(
@@ -131,9 +138,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         return stats;
     }
 
-    /** Bytes that wait for the client. Any thread. */
-    long pendingBytes() {
-        return output.pendingBytes();
+    /** What closing it would free: bytes that wait for the client, and those of a message that it is sending. Any thread. */
+    long heldBytes() {
+        return output.pendingBytes() + unfinishedBytes;
     }
 
     /** Any thread. */
@@ -241,10 +248,14 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         });
     }
 
-    /** Closes it as too slow; {@code done} is called when it holds nothing any more. Any thread. */
+    /** Closes it as too slow, in reading or in sending; {@code done} is called when it holds nothing any more. Any thread. */
     void closeToMakeRoom(Runnable done) {
         loop.execute(() -> {
-            close(CloseReason.SLOW_CONSUMER_PENDING);
+            boolean isSending = unfinishedBytes > output.pendingBytes();
+            if (isSending) {
+                LOG.warn("{} - Closed for lack of memory, in the middle of a message bytes={}", this, unfinishedBytes);
+            }
+            close(isSending ? CloseReason.READ_ERROR : CloseReason.SLOW_CONSUMER_PENDING);
             output.drop();
             channel.close();
             done.run();
@@ -313,6 +324,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
             }
         }
         decoding = false;
+        int held = closed == null ? decoder.heldBytes() : 0;
+        if (held != unfinishedBytes) {
+            unfinishedBytes = held;
+            unfinished.holds(held);
+        }
     }
 
     /** True where the other side has said more than what is handled now. */

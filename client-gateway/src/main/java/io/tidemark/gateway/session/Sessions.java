@@ -227,13 +227,13 @@ public final class Sessions {
     }
 
     /**
-     * Closes the connection that most waits for, and calls {@code done}, on any thread, when its memory is free. Returns false
+     * Closes the connection that holds most, and calls {@code done}, on any thread, when its memory is free. Returns false
      * where all keep up: then links, streams or subscriptions hold the memory, and closing a client would free none.
      */
     boolean closeFullest(Runnable done) {
         Optional<ClientSession> fullest = Stream.concat(all().stream(), draining.stream())
-                .filter(session -> session.pendingBytes() > KEEPS_UP_BYTES)
-                .max(Comparator.comparingLong(ClientSession::pendingBytes));
+                .filter(session -> session.heldBytes() > KEEPS_UP_BYTES)
+                .max(Comparator.comparingLong(ClientSession::heldBytes));
         fullest.ifPresent(session -> session.closeToMakeRoom(done));
         return fullest.isPresent();
     }

@@ -118,7 +118,7 @@ public final class NatsDecoder {
     }
 
     /** Bytes held for operations that aren't complete. */
-    int heldBytes() {
+    public int heldBytes() {
         return line.length + frame.length;
     }
 
