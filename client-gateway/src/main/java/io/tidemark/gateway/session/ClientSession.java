@@ -314,16 +314,23 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     /** Stops while credentials are looked at elsewhere; {@link Login} goes on when that is done. */
     void decodeUnread() {
         decoding = true;
-        while (!login.isJudged() && !unread.isEmpty()) {
-            ByteBuffer in = unread.getFirst();
-            ClientOp op = closed == null ? decoder.decode(in) : null;
-            if (op != null) {
-                handle(op);
-            } else {
-                unread.removeFirst();
+        try {
+            while (!login.isJudged() && !unread.isEmpty()) {
+                ByteBuffer in = unread.getFirst();
+                ClientOp op = closed == null ? decoder.decode(in) : null;
+                if (op != null) {
+                    handle(op);
+                } else {
+                    unread.removeFirst();
+                }
             }
+        } finally {
+            decoding = false;
+            countUnfinished();
         }
-        decoding = false;
+    }
+
+    private void countUnfinished() {
         int held = closed == null ? decoder.heldBytes() : 0;
         if (held != unfinishedBytes) {
             unfinishedBytes = held;
