@@ -40,7 +40,6 @@ final class HeadStart {
         ManagementFactory.getOperatingSystemMXBean();
         if (hasStore) {
             NodeFacts.size(Long.MAX_VALUE);
-            StoreDirectory.tables();
             passConfigs();
         }
         ConnectJson.read(Bytes.utf8("{\"verbose\":false}"), ConnectOptions.DEFAULT);
