@@ -381,7 +381,8 @@ final class StoreStack implements AutoCloseable {
      * node leads.
      */
     void leave() {
-        CompletableFuture.allOf(client.leave(), groups.retire(RETIREMENT)).join();
+        CompletableFuture.allOf(client.leave(RETIREMENT), groups.retire(RETIREMENT))
+                .join();
         handOver.of(host);
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,11 +76,12 @@ public final class Borrowers implements StreamClient {
         }
     }
 
-    /** This node is about to stop: borrows no more. Completes once the leaders know how far it has served. */
-    public CompletableFuture<?> leave() {
+    /** This node is about to stop, and borrows no more. Completes once its loans are back, or after {@code atMost}. */
+    public CompletableFuture<?> leave(Duration atMost) {
         isLeaving = true;
         return CompletableFuture.allOf(
-                borrowers.values().stream().map(Borrower::endSoon).toArray(CompletableFuture<?>[]::new));
+                        borrowers.values().stream().map(Borrower::endSoon).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** One loan of one consumer, from its offer to its end. */
@@ -127,12 +129,16 @@ public final class Borrowers implements StreamClient {
 
         private void advance() {
             // By the clock, too: after a pause of this process, pulls may come before the timer does.
-            isEnding |= runtime.nowNanos().getAsLong() - untilNanos >= 0;
+            isEnding |= isOver();
             if (state == State.OFFERED && !isEnding) {
                 borrow();
             } else if (state != State.ASKED && (isEnding || !serveHeld())) {
                 end();
             }
+        }
+
+        private boolean isOver() {
+            return runtime.nowNanos().getAsLong() - untilNanos >= 0;
         }
 
         private void borrow() {
@@ -144,7 +150,7 @@ public final class Borrowers implements StreamClient {
         private void answered(@Nullable StreamResponse response, @Nullable Throwable failure) {
             state = State.ANSWERED;
             if (response instanceof StreamResponse.Lent lent) {
-                BorrowedConsumer borrowed = new BorrowedConsumer(key.stream, lent, runtime.outbox());
+                BorrowedConsumer borrowed = new BorrowedConsumer(key.stream, lent, runtime.outbox(), this::isOver);
                 consumer = borrowed;
                 reading(() -> borrowed.readFrom(views.get()));
             } else if (failure != null) {

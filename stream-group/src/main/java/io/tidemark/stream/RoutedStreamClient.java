@@ -256,7 +256,8 @@ public final class RoutedStreamClient implements StreamClient {
             }
             return request instanceof DescribeStream
                     || request instanceof DescribeConsumers
-                    || request instanceof ReadMessages;
+                    || request instanceof ReadMessages
+                    || request instanceof StreamRequest.GiveBack;
         }
 
         private void retry(long afterNanos) {

@@ -11,6 +11,7 @@ import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.MessageCursor;
 import io.tidemark.stream.state.StreamReader;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +32,13 @@ public final class BorrowedConsumer implements AutoCloseable {
     /** Behind so many messages that don't pass the filter, the leader's index finds the next one sooner. */
     private static final int MAX_PASSED_OVER = 4096;
 
+    /** The clock is read whenever so many bytes have been: reading may wait for the disk, and asking for each message costs. */
+    private static final int BYTES_PER_LOOK = 16 << 10;
+
     private final int stream;
     private final Lent lent;
     private final Outbox outbox;
+    private final BooleanSupplier isOver;
     private final SubjectFilter filter;
     private final ClientMessages client;
 
@@ -41,8 +46,11 @@ public final class BorrowedConsumer implements AutoCloseable {
     private @Nullable MessageCursor messages;
     private long delivered;
     private long last;
+    private long bytesSinceLook;
 
-    public BorrowedConsumer(int stream, Lent lent, Outbox outbox) {
+    /** @param isOver whether the loan's time has passed */
+    public BorrowedConsumer(int stream, Lent lent, Outbox outbox, BooleanSupplier isOver) {
+        this.isOver = isOver;
         this.stream = stream;
         this.lent = lent;
         this.outbox = outbox;
@@ -94,7 +102,7 @@ public final class BorrowedConsumer implements AutoCloseable {
     private @Nullable StoredMessage next(MessageCursor cursor) {
         for (int passedOver = 0; passedOver < MAX_PASSED_OVER && cursor.next(); passedOver++) {
             StoredMessage message = cursor.message();
-            if (message.sequence() > lent.last()) {
+            if (message.sequence() > lent.last() || isLate(message)) {
                 return null;
             }
             if (filter.isAll() || filter.matches(message.subject())) {
@@ -102,6 +110,16 @@ public final class BorrowedConsumer implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    private boolean isLate(StoredMessage read) {
+        bytesSinceLook +=
+                read.subject().length() + read.headers().size() + read.payload().size();
+        if (bytesSinceLook < BYTES_PER_LOOK) {
+            return false;
+        }
+        bytesSinceLook = 0;
+        return isOver.getAsBoolean();
     }
 
     private boolean deliver(String reply, StoredMessage message) {

@@ -153,7 +153,7 @@ public final class Loans {
                 consumer.consumerSequence,
                 consumer.source.cursor(),
                 consumer.scope.blocks().last(),
-                consumer.source.roughlyPending(view),
+                consumer.source.numPending(view),
                 view.reader().gone());
     }
 

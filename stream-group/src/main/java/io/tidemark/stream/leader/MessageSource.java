@@ -151,11 +151,15 @@ final class MessageSource {
         }
     }
 
-    /** Somebody else has given out the next messages, so many, up to {@code last}. Not within the snapshot. */
-    void skip(long taken, long last) {
-        isCounted &= !isRemovedAhead();
+    /**
+     * Somebody else has given out the next messages, so many, up to {@code last}. Not within the snapshot.
+     *
+     * @param removals how many there had been when that one began to read: it has given out what went since, too
+     */
+    void skip(long taken, long last, long removals) {
+        isCounted &= blocks.removals().lastSince(removals) < cursor;
         numPending = Math.max(0, numPending - taken);
-        roughLeft -= taken;
+        roughLeft = isCounted ? roughLeft - taken : 0;
         cursor = last + 1;
         readTo = last;
         ahead.clear();

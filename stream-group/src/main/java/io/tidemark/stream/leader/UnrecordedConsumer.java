@@ -42,6 +42,8 @@ final class UnrecordedConsumer extends ConsumerService {
     /** Another node serves it for now: see {@link Loans}. */
     private boolean isLent;
 
+    private long removalsWhenLent;
+
     UnrecordedConsumer(LeaderScope scope, ConsumerSnapshot snapshot, RunView view, long nowNanos) {
         super(scope, snapshot, nowNanos);
         hasFloor = config.ackPolicy() == AckPolicy.FLOW_CONTROL;
@@ -169,6 +171,7 @@ final class UnrecordedConsumer extends ConsumerService {
     /** Delivers nothing until {@link #takeBack}. */
     void lend() {
         isLent = true;
+        removalsWhenLent = scope.blocks().removals().count();
     }
 
     /** The borrower has given out so many messages, up to the stream's sequence {@code last}. */
@@ -176,7 +179,7 @@ final class UnrecordedConsumer extends ConsumerService {
         isLent = false;
         hasMore = true;
         if (delivered > 0) {
-            source.skip(delivered, last);
+            source.skip(delivered, last, removalsWhenLent);
             consumerSequence += delivered;
             deliveredStream = last;
             sentAtNanos = scope.epochNanos().getAsLong();

@@ -132,7 +132,7 @@ final class BorrowersTest {
     void aNodeThatLeavesWaitsUntilTheLeaderKnowsHowFarItIs() {
         borrow();
 
-        CompletableFuture<?> left = borrowers.leave();
+        CompletableFuture<?> left = borrowers.leave(Duration.ofMinutes(5));
         assertThat(left).isNotDone();
         answer(new GiveBack(STREAM, "c", 9, 100, 100), new StreamResponse.Accepted());
         assertThat(left).isDone();

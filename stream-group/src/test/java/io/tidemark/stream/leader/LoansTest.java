@@ -33,6 +33,8 @@ final class LoansTest {
 
     private LeaderHarness stream = filled(Retention.LIMITS, ORDERED);
 
+    private boolean isOver;
+
     /** Odd sequences are on {@code s.a}, even ones on {@code s.b}. */
     private static LeaderHarness filled(Retention retention, ConsumerConfig consumer) {
         LeaderHarness filled = new LeaderHarness(TestConfigs.stream(retention)).consumer(consumer);
@@ -164,6 +166,35 @@ final class LoansTest {
     }
 
     @Test
+    void aPullEndsWithTheLoansTime() {
+        try (BorrowedConsumer borrowed = reading(borrow(), stream.group.localView())) {
+            isOver = true;
+            borrowed.serve("inbox", pullOf(5000));
+
+            assertThat(borrowed.delivered()).isLessThan(3000);
+        }
+    }
+
+    @Test
+    void whatIsPendingStaysRightWhereMessagesGoBeforeOrDuringALoan() {
+        isOfferedAfterPulls();
+        stream.operate(new FrameOperation.Delete(MESSAGES, FrameOperation.Erase.UNLINK));
+        stream.settle();
+        Lent lent = borrow();
+        assertThat(lent.pending()).isEqualTo(MESSAGES - lent.from());
+
+        try (BorrowedConsumer borrowed = reading(lent, stream.group.localView())) {
+            stream.operate(new FrameOperation.Delete(lent.from(), FrameOperation.Erase.UNLINK));
+            stream.settle();
+            assertThat(stream.status("c").numPending()).isEqualTo(lent.pending() - 1);
+            borrowed.serve("inbox", pullOf(BATCH));
+            stream.tell(leader -> leader.loans().takeBack(borrowed.giveBack(), stream.nowNanos));
+        }
+
+        assertThat(stream.status("c").numPending()).isEqualTo(lent.pending() - BATCH);
+    }
+
+    @Test
     void whatIsNotPlainIsLeftToTheLeader() {
         stream.outbox.away.add("away");
         try (BorrowedConsumer borrowed = reading(borrow(), stream.group.localView())) {
@@ -212,7 +243,7 @@ final class LoansTest {
     }
 
     private BorrowedConsumer reading(Lent lent, View view) {
-        BorrowedConsumer borrowed = new BorrowedConsumer(STREAM, lent, stream.outbox);
+        BorrowedConsumer borrowed = new BorrowedConsumer(STREAM, lent, stream.outbox, () -> isOver);
         borrowed.readFrom(view);
         return borrowed;
     }
