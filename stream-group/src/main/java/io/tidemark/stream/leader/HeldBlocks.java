@@ -102,7 +102,7 @@ final class HeldBlocks {
     }
 
     void removed(SequenceRange range) {
-        removals.add(range.last());
+        removals.add(range.first(), range.last());
         Map.Entry<Long, Block> start = blocks.floorEntry(range.first());
         long from = start == null ? range.first() : start.getKey();
         for (Block block : blocks.subMap(from, true, range.last(), true).values()) {

@@ -20,9 +20,6 @@ final class MessageSource {
     /** A count costs more the more is left, so it does for this part of them. */
     private static final int ROUGH_SHARE = 16;
 
-    /** So far behind, asking where the subjects begin costs less than looking through the next messages. */
-    private static final int FAR = 4096;
-
     private final HeldBlocks blocks;
     private final long snapshotLast;
     private final SequenceRuns ahead = new SequenceRuns();
@@ -45,6 +42,8 @@ final class MessageSource {
     private boolean isCounted;
     /** Removals that the count knows. */
     private long knownRemovals;
+
+    private long knownRemovedSequences;
 
     /** So many more deliveries may tell the last count. */
     private long roughLeft;
@@ -121,8 +120,7 @@ final class MessageSource {
     private boolean readAhead(RunView view) {
         while (ahead.isEmpty() && !isAtEnd) {
             if (snapshot.isEmpty()) {
-                long from = blocks.last() - readTo > FAR ? view.reader().firstPossible(filter, readTo + 1) : readTo + 1;
-                readTo = view.reader().positions(filter, from, blocks.last(), MAX_AHEAD, ahead::add);
+                readTo = view.reader().positions(filter, readTo + 1, blocks.last(), MAX_AHEAD, ahead::add);
                 isAtEnd = readTo >= blocks.last();
             } else {
                 snapshot.moveTo(ahead, MAX_AHEAD);
@@ -173,7 +171,9 @@ final class MessageSource {
 
     /** How many matching messages are left to give; where there are many, it may be a little behind. */
     long roughlyPending(RunView view) {
-        return numPending > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
+        // Clients stop at the message that says 0: near the end the count is exact, however the end has come near.
+        long atLeast = numPending - (blocks.removals().sequences() - knownRemovedSequences);
+        return atLeast > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
     }
 
     /** How many matching messages are left to give. */
@@ -201,6 +201,7 @@ final class MessageSource {
     private void counted() {
         isCounted = true;
         knownRemovals = blocks.removals().count();
+        knownRemovedSequences = blocks.removals().sequences();
     }
 
     /** True where {@link #removed} has to hear of each removal: what is left of the snapshot is counted by it. */

@@ -11,15 +11,20 @@ final class Removals {
     /** Older ones are taken together with their successors. */
     private static final int MAX_KEPT = 64;
 
+    /** More than any stream holds; a purge may name far more sequences. */
+    private static final long MAX_COUNTED = 1L << 40;
+
     /** Later ones go to lower sequences: one that goes higher makes those before it superfluous. */
     private final ArrayDeque<Removal> removals = new ArrayDeque<>();
 
     private long count;
+    private long sequences;
 
     private record Removal(long number, long last) {}
 
-    void add(long last) {
+    void add(long first, long last) {
         count++;
+        sequences += Math.min(last - first + 1, MAX_COUNTED);
         while (!removals.isEmpty() && removals.getLast().last() <= last) {
             removals.removeLast();
         }
@@ -34,6 +39,11 @@ final class Removals {
     /** How many there were. */
     long count() {
         return count;
+    }
+
+    /** How many sequences they have covered; the difference of two answers bounds how many messages went between them. */
+    long sequences() {
+        return sequences;
     }
 
     /** The highest sequence that was removed after the first {@code seen}, or a higher one; 0 where none was. */

@@ -37,6 +37,11 @@ public final class SubjectFilter {
         return subjects.isEmpty();
     }
 
+    /** False where it names its subjects one by one, and where all pass. */
+    public boolean hasWildcard() {
+        return !wildcards.isEmpty();
+    }
+
     /** Empty where all pass. */
     public List<Subject> subjects() {
         return subjects;

@@ -9,7 +9,8 @@ import java.util.PriorityQueue;
 
 /**
  * Where the next messages are that pass a filter, without reading more than it takes to find some. Their neighbours are
- * looked through first. Where none of them passes, the subjects' index tells, however far away the next one is.
+ * looked through first. Where none of them passes, the subjects' index tells, however far away the next one is. A filter that names
+ * its subjects and is far behind asks their summaries first: where they begin, and whether they are rare.
  */
 final class PositionScan {
     /** So many neighbours are looked at before the index is asked. */
@@ -39,9 +40,40 @@ final class PositionScan {
         if (filter.isAll()) {
             return findAll(from, to, limit);
         }
+        Totals totals = blocks.totals();
+        if (to - from < MAX_VISITED || filter.hasWildcard() || totals.awaitsRepair()) {
+            return findFromNear(filter, from, to, limit);
+        }
+        try (SubjectMatches named = subjects(filter)) {
+            long first = to + 1;
+            long messages = 0;
+            while (named.next()) {
+                if (named.last().sequence() >= from) {
+                    first = Math.min(first, named.bounds().firstBound);
+                    messages += named.bounds().count;
+                }
+            }
+            named.rewind();
+            long start = Math.max(from, first);
+            return messages * MAX_PER_FOUND <= to - start || start > to
+                    ? findByIndex(named, start, to, limit)
+                    : findFromNear(filter, start, to, limit);
+        }
+    }
+
+    private SubjectMatches subjects(SubjectFilter filter) {
+        return new SubjectMatches(reads, stream, blocks.totals(), filter, Bytes.EMPTY);
+    }
+
+    private long findFromNear(SubjectFilter filter, long from, long to, int limit) {
         long visitedTo = findNear(filter, from, to, limit);
         boolean isDense = (long) found * MAX_PER_FOUND >= visitedTo - from;
-        return isDense || visitedTo >= to ? visitedTo : findByIndex(filter, visitedTo + 1, to, limit);
+        if (isDense || visitedTo >= to) {
+            return visitedTo;
+        }
+        try (SubjectMatches matches = subjects(filter)) {
+            return findByIndex(matches, visitedTo + 1, to, limit);
+        }
     }
 
     private long findAll(long from, long to, int limit) {
@@ -105,15 +137,13 @@ final class PositionScan {
     }
 
     /** The lowest ones of all subjects that pass. */
-    private long findByIndex(SubjectFilter filter, long from, long to, int limit) {
+    private long findByIndex(SubjectMatches matches, long from, long to, int limit) {
         PriorityQueue<Long> lowest = new PriorityQueue<>((one, other) -> Long.compare(other, one));
-        try (SubjectMatches matches = new SubjectMatches(reads, stream, blocks.totals(), filter, Bytes.EMPTY)) {
-            while (matches.next()) {
-                SubjectSummary summary = matches.bounds();
-                boolean isFull = lowest.size() >= limit;
-                if (summary.last.sequence() >= from && !(isFull && summary.firstBound > lowest.element())) {
-                    collect(matches.subject(), summary, from, to, limit, lowest);
-                }
+        while (matches.next()) {
+            SubjectSummary summary = matches.bounds();
+            boolean isFull = lowest.size() >= limit;
+            if (summary.last.sequence() >= from && !(isFull && summary.firstBound > lowest.element())) {
+                collect(matches.subject(), summary, from, to, limit, lowest);
             }
         }
         long end = lowest.size() < limit ? to : lowest.element();

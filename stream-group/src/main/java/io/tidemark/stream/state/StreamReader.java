@@ -8,7 +8,6 @@ import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamState;
-import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -135,8 +134,7 @@ public final class StreamReader {
 
     /** True while a walk in order may miss messages, see {@link Overlaps} and {@link IndexSweep}. */
     public boolean awaitsRepair() {
-        Totals totals = blocks().totals();
-        return totals.mayOverlap() || totals.hasWrongBounds;
+        return blocks().totals().awaitsRepair();
     }
 
     public long createdAtNanos() {
@@ -216,7 +214,7 @@ public final class StreamReader {
 
     /** The last matching message; null where there is none. */
     public @Nullable StoredMessage last(SubjectFilter filter) {
-        if (isEverything(filter) || hasWildcard(filter) || hidesSome()) {
+        if (isEverything(filter) || filter.hasWildcard() || hidesSome()) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
             return sequence == 0 ? null : find(sequence);
         }
@@ -269,22 +267,6 @@ public final class StreamReader {
                 .find(isEverything(filter) ? SubjectFilter.ALL : filter, from, to, limit);
     }
 
-    /** No message from a sequence on and before the one returned passes. Reads a row for each subject, and none with wildcards. */
-    public long firstPossible(SubjectFilter filter, long from) {
-        if (filter.isAll() || hasWildcard(filter) || awaitsRepair()) {
-            return from;
-        }
-        long first = lastSequence() + 1;
-        try (SubjectMatches matches = subjects(filter)) {
-            while (matches.next()) {
-                if (matches.last().sequence() >= from) {
-                    first = Math.min(first, matches.bounds().firstBound);
-                }
-            }
-        }
-        return Math.max(from, first);
-    }
-
     /** Gets messages with consecutive sequences, ascending. */
     public interface Runs {
         void add(long first, long last);
@@ -295,7 +277,7 @@ public final class StreamReader {
         if (filter.isAll()) {
             return true;
         }
-        if (!hasWildcard(filter)) {
+        if (!filter.hasWildcard()) {
             return false;
         }
         StreamConfig config = config();
@@ -421,20 +403,16 @@ public final class StreamReader {
         return nearFirst ? totals.messages - count : count;
     }
 
-    private static boolean hasWildcard(SubjectFilter filter) {
-        return filter.subjects().stream().anyMatch(subject -> Subject.hasWildcard(subject.text()));
-    }
-
     /** Whether finding the subjects that pass means looking at more than so many. */
     boolean walksMoreThan(SubjectFilter filter, int subjects) {
         return totals().subjects > subjects
-                && (filter.isAll() || hasWildcard(filter))
+                && (filter.isAll() || filter.hasWildcard())
                 && SubjectIndex.walksMoreThan(reads, stream, filter, subjects);
     }
 
     private boolean walksManySubjects(SubjectFilter filter, Totals totals) {
         return totals.subjects > NEAR
-                && hasWildcard(filter)
+                && filter.hasWildcard()
                 && totals.bytes < totals.messages * MAX_NEAR_BYTES
                 && SubjectIndex.walksMoreThan(reads, stream, filter, 2 * NEAREST);
     }

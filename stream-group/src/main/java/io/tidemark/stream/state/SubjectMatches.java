@@ -31,9 +31,7 @@ final class SubjectMatches implements AutoCloseable {
         this.stream = stream;
         this.totals = totals;
         this.filter = filter;
-        boolean literal =
-                !filter.isAll() && filter.subjects().stream().noneMatch(each -> Subject.hasWildcard(each.text()));
-        if (literal) {
+        if (!filter.isAll() && !filter.hasWildcard()) {
             SortedMap<Bytes, SubjectSummary> sorted = new TreeMap<>();
             for (Subject each : filter.subjects()) {
                 Bytes name = Bytes.utf8(each.text());
@@ -73,6 +71,14 @@ final class SubjectMatches implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    /** Begins again, without another read. Only for a filter that names its subjects. */
+    void rewind() {
+        if (cursor != null) {
+            throw new IllegalStateException("a walk over rows has no way back");
+        }
+        nextLiteral = 0;
     }
 
     Bytes subject() {

@@ -205,6 +205,11 @@ final class Totals {
         return (mergedTo > 0 || tidyFrom > 0) && checkedTo != ALL_CHECKED;
     }
 
+    /** See {@link StreamReader#awaitsRepair}. */
+    boolean awaitsRepair() {
+        return mayOverlap() || hasWrongBounds;
+    }
+
     boolean mayHoldDoomed() {
         return holdsDoomed || !knowsDoomed;
     }

@@ -78,6 +78,20 @@ final class DoomedMessagesTest {
     }
 
     @Test
+    void theLastMessageSaysThatNoneIsLeftAlsoRightBehindALargePurge() {
+        LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.LIMITS));
+        publish(stream, 20_000, "s.a");
+        stream.consumer(TestConfigs.pull("c").acks(AckPolicy.NONE).build());
+        stream.pull("c", "inbox", 1);
+
+        stream.operate(new FrameOperation.Purge("", 0, 2));
+        stream.settle();
+        stream.pull("c", "inbox", 2);
+
+        assertThat(stream.outbox.take()).extracting(sent -> sent.token(8)).containsExactly("19999", "1", "0");
+    }
+
+    @Test
     void whatIsTooOldIsNotDeliveredWhileItIsSwept() {
         LeaderHarness stream = expiring();
         stream.pull("c", "inbox", 1);

@@ -18,7 +18,7 @@ final class RemovalsTest {
         List<Long> all = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             long last = 1L + random.nextInt(100);
-            removals.add(last);
+            removals.add(last, last);
             all.add(last);
             int seen = random.nextInt(all.size() + 1);
             assertThat(removals.lastSince(seen))
@@ -32,7 +32,7 @@ final class RemovalsTest {
     void whatIsOldIsNeverForgottenButMayCountForLater() {
         Removals removals = new Removals();
         for (int i = 1000; i > 0; i--) {
-            removals.add(i);
+            removals.add(i, i);
         }
         assertThat(removals.lastSince(0)).isEqualTo(1000);
         assertThat(removals.lastSince(500)).isGreaterThanOrEqualTo(500);

@@ -9,6 +9,7 @@ import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.SubjectFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -64,16 +65,22 @@ final class CountedRowsTest {
     }
 
     @Test
-    void rareSubjectsBeginWhereTheirSummariesSay() {
+    void rareSubjectsAreFoundByTheirSummariesAlone() {
         stream.configure();
-        fill(100);
+        fill(1000);
         stream.publish(2, i -> "a.rare." + i);
+        fill(1000);
         StreamReader reader = new StreamReader(stream.counted(), StreamHarness.STREAM);
         SubjectFilter rare = SubjectFilter.of(List.of("a.rare.0", "a.rare.1"));
 
-        assertThat(reader.firstPossible(rare, 1)).isEqualTo(1001);
+        List<Long> found = new ArrayList<>();
+        stream.rows.take();
+
+        assertThat(reader.positions(rare, 1, 20_002, 100, (first, last) -> found.add(first)))
+                .isEqualTo(20_002);
+
+        assertThat(found).containsExactly(10_001L, 10_002L);
         assertThat(stream.rows.take()).isEqualTo(3);
-        assertThat(reader.firstPossible(SubjectFilter.of("a.1"), 500)).isEqualTo(500);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.SubjectFilter;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,7 +120,9 @@ final class TidyingTest {
                 assertThat(reader.count(SubjectFilter.of("b"), 2))
                         .isEqualTo(reader.state().messages() - 1);
             }
-            assertThat(reader.firstPossible(SubjectFilter.of("b"), 1)).isEqualTo(1);
+            List<Long> found = new ArrayList<>();
+            reader.positions(SubjectFilter.of("b"), 1, 10_000, 1, (first, last) -> found.add(first));
+            assertThat(found).startsWith(1L);
             stream.apply(new StreamCommand.Free(100));
         }
         assertThat(stream.reader().awaitsRepair()).isFalse();
