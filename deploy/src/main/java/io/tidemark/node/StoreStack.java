@@ -3,6 +3,7 @@ package io.tidemark.node;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.OutboxReplies;
+import io.tidemark.gateway.api.AccountReservations;
 import io.tidemark.gateway.api.Advisories;
 import io.tidemark.gateway.api.ApiReplies;
 import io.tidemark.gateway.api.ApiRouter;
@@ -144,6 +145,7 @@ final class StoreStack implements AutoCloseable {
                         Runtime.getRuntime().availableProcessors(),
                         routes == null ? "" : config.jetStream().uniqueTag()));
 
+        meta.judgeAccountsBy(AccountReservations.of(accounts));
         ServerIdentity server = new ServerIdentity(
                 around.facts().serverName(),
                 around.facts().serverId(),

@@ -51,6 +51,7 @@ final class CommandIntake {
     private final Supplier<MetaImage> images;
     private final Gathering gathering;
     private final CopyCycles cycles;
+    final AccountClaims claims;
     private final Executor imageThread;
 
     /** The groups of new streams that are on their way into the image. */
@@ -76,6 +77,7 @@ final class CommandIntake {
         this.images = images;
         this.gathering = gathering;
         cycles = new CopyCycles(images);
+        claims = new AccountClaims(self, images);
     }
 
     /** Judges and completes the command, and proposes it where nothing speaks against it. */
@@ -83,11 +85,19 @@ final class CommandIntake {
         Supplier<CompletableFuture<MetaResponse>> proposal = () -> complete(member, command, asker);
         MetaCommand inner = command.unwrapped();
         if (inner instanceof MetaCommand.CreateStream create) {
-            return cycles.propose(create.account(), create.config(), proposal);
+            boolean isNew =
+                    image().stream(create.account(), create.config().name()).isEmpty();
+            return cycles.propose(
+                    create.account(),
+                    create.config(),
+                    isNew ? () -> claims.propose(create.account(), create.config(), proposal) : proposal);
         }
         if (inner instanceof MetaCommand.UpdateStream update) {
             return find(update.id())
-                    .map(stream -> cycles.propose(stream.account(), update.config(), proposal))
+                    .map(stream -> cycles.propose(
+                            stream.account(),
+                            update.config(),
+                            () -> claims.propose(stream.account(), update.config(), proposal)))
                     .orElseGet(proposal);
         }
         return proposal.get();

@@ -6,7 +6,6 @@ import io.tidemark.meta.command.MetaResponse;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamOriginRules;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,21 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyCycles {
     private final Supplier<MetaImage> images;
-    private final List<Underway> underway = new ArrayList<>();
+    private final ComingStreams coming = new ComingStreams();
 
     CopyCycles(Supplier<MetaImage> images) {
         this.images = images;
-    }
-
-    private record Underway(String account, StreamConfig config, CompletableFuture<MetaResponse> answer) {
-        /** Whether it was refused or failed, or the image shows it. */
-        private boolean isOver(MetaImage image) {
-            if (!answer.isDone() || answer.isCompletedExceptionally()) {
-                return answer.isDone();
-            }
-            return !(answer.join() instanceof MetaResponse.Replied replied)
-                    || replied.reply().revision() <= image.revision();
-        }
     }
 
     /** Runs the proposal of a stream with this config, or answers why not. */
@@ -45,20 +33,19 @@ final class CopyCycles {
     private synchronized CompletableFuture<MetaResponse> proposeCopy(
             String account, StreamConfig config, Supplier<CompletableFuture<MetaResponse>> proposal) {
         MetaImage image = images.get();
-        underway.removeIf(each -> each.isOver(image));
-        Optional<Rejected> cycle = StreamOriginRules.refuseCycle(config, name -> find(image, account, name));
+        List<StreamConfig> underway = coming.beyond(image, account);
+        Optional<Rejected> cycle = StreamOriginRules.refuseCycle(config, name -> find(underway, image, account, name));
         if (cycle.isPresent()) {
             return CompletableFuture.completedFuture(new MetaResponse.Replied(new MetaReply.Refused(cycle.get())));
         }
-        CompletableFuture<MetaResponse> answer = proposal.get();
-        underway.add(new Underway(account, config, answer));
-        return answer;
+        return coming.add(account, config, proposal.get());
     }
 
-    private @Nullable StreamConfig find(MetaImage image, String account, String name) {
-        for (Underway each : underway) {
-            if (each.account.equals(account) && each.config.name().equals(name)) {
-                return each.config;
+    private static @Nullable StreamConfig find(
+            List<StreamConfig> underway, MetaImage image, String account, String name) {
+        for (StreamConfig each : underway) {
+            if (each.name().equals(name)) {
+                return each;
             }
         }
         return image.stream(account, name).map(StreamAssignment::config).orElse(null);

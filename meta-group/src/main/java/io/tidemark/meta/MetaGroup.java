@@ -199,6 +199,11 @@ public final class MetaGroup {
                 .thenCompose(reply -> arrival.formerOwnersStopped(command, reply));
     }
 
+    /** As the leader, this node holds accounts to these budgets from now on. */
+    public void judgeAccountsBy(AccountBudgets budgets) {
+        intake.claims.judgeBy(budgets);
+    }
+
     /** Changes by name, for the API. */
     public MetaClient client() {
         return client;

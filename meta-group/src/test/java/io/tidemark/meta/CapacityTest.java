@@ -69,6 +69,32 @@ class CapacityTest {
         }
     }
 
+    @Test
+    void streamsThatAreCreatedOrEnlargedAtOnceReserveNoMoreThanTheirAccountHas(@TempDir Path directory)
+            throws Exception {
+        try (SingleNode node = new SingleNode(directory, new MemoryStore(), 1)) {
+            node.joinedCluster().get(1, TimeUnit.MINUTES);
+            node.meta()
+                    .judgeAccountsBy((account, present, config) -> present.filter(
+                                                    other -> !other.name().equals(config.name()))
+                                            .mapToLong(other -> other.limits().maxBytes())
+                                            .sum()
+                                    + config.limits().maxBytes()
+                            <= 350);
+            MetaClient client = node.meta().client();
+
+            awaitAll(IntStream.range(0, 10).mapToObj(i -> client.createStream(Samples.ACCOUNT, of("S" + i, 100), -1)));
+            assertThat(reserved(node)).containsExactly(100L, 100L, 100L);
+            awaitAll(node.meta().image().streams().values().stream()
+                    .map(stream -> client.updateStream(
+                            Samples.ACCOUNT, of(stream.config().name(), 140))));
+
+            assertThat(reserved(node)).containsExactlyInAnyOrder(100L, 100L, 140L);
+            assertThat(client.createStream("OTHER", of("S", 350), -1).get(1, TimeUnit.MINUTES))
+                    .isInstanceOf(MetaReply.Put.class);
+        }
+    }
+
     private static StreamConfig of(String name, long maxBytes) {
         return Samples.limited(Samples.stream(name, name), StreamConfig.Storage.FILE, maxBytes);
     }

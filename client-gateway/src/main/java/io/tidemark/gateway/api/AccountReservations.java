@@ -1,13 +1,25 @@
 package io.tidemark.gateway.api;
 
 import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
+import io.tidemark.meta.AccountBudgets;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.stream.model.StreamConfig;
 import java.util.Collection;
+import java.util.stream.Stream;
 
 /** What an account's streams reserve of its limits: each its {@code max_bytes}, for every replica that counts. */
-final class AccountReservations {
+public final class AccountReservations {
     private AccountReservations() {}
+
+    /** For the meta group's leader. It leaves an account that it doesn't know to the gateway that does. */
+    public static AccountBudgets of(JetStreamAccounts accounts) {
+        return (account, present, config) -> {
+            AccountLimits all = accounts.limits(account);
+            AccountLimits limits = all == null ? null : all.of(config.replicas());
+            return limits == null
+                    || haveRoom(limits, present, config, config.limits().maxBytes());
+        };
+    }
 
     /** How many streams the account may have, so that it has no more of those that the limits are for; unlimited as there. */
     static int maxStreams(AccountLimits limits, Collection<StreamAssignment> streams) {
@@ -30,25 +42,27 @@ final class AccountReservations {
     static boolean haveRoomForNew(AccountLimits limits, Collection<StreamAssignment> streams, StreamConfig config) {
         return haveRoom(
                 limits,
-                streams,
+                streams.stream().map(StreamAssignment::config),
                 config,
                 config.limits().maxBytes() < 0 ? 1 : config.limits().maxBytes());
     }
 
     /** For the config of one that may be among these. */
     static boolean haveRoom(AccountLimits limits, Collection<StreamAssignment> streams, StreamConfig config) {
-        return haveRoom(limits, streams, config, Math.max(0, config.limits().maxBytes()));
+        return haveRoom(
+                limits,
+                streams.stream().map(StreamAssignment::config),
+                config,
+                Math.max(0, config.limits().maxBytes()));
     }
 
     private static boolean haveRoom(
-            AccountLimits limits, Collection<StreamAssignment> streams, StreamConfig config, long bytes) {
+            AccountLimits limits, Stream<StreamConfig> streams, StreamConfig config, long bytes) {
         long cap = limits.caps().bytes(config.storage());
         if (cap < 0) {
             return true;
         }
-        double reserved = streams.stream()
-                .map(StreamAssignment::config)
-                .filter(other ->
+        double reserved = streams.filter(other ->
                         other.storage() == config.storage() && !other.name().equals(config.name()))
                 .mapToDouble(other -> (double) Math.max(0, other.limits().maxBytes()) * limits.weight(other.replicas()))
                 .sum();
