@@ -138,6 +138,8 @@
               <includeArtifactIds>rocksdbjni</includeArtifactIds>
               <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <outputDirectory>${distribution}/lib/native</outputDirectory>
+              <!-- Its mark of having unpacked outlives a distribution that was deleted. -->
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>
@@ -168,6 +170,21 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- The launcher loads every jar, also one of a version that the build no longer names. -->
+          <execution>
+            <id>former-libraries</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <target>
+                <delete>
+                  <fileset dir="${distribution}" erroronmissingdir="false" includes="lib/*.jar" />
+                </delete>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>launcher</id>
             <goals>
