@@ -62,14 +62,12 @@ final class Comparison {
                 if (scenario.warmsUp() && options.warmUp() > 0) {
                     run(scenario, cluster, options.warmUp(), "WARM");
                 }
-                int rounds = scenario.warmsUp() ? options.rounds() : 1;
-                for (int round = 1; round <= rounds; round++) {
-                    Figures figures = run(scenario, cluster, options.load().operations(), "M" + round);
-                    out.println(json(scenario, server, pair, figures.values()));
-                    if (round == 1 || round == rounds) {
-                        String state = rounds == 1 ? "" : round == 1 ? ", cold" : ", warm";
-                        table.add(scenario.name() + state, server.name(), pair, figures.values());
-                    }
+                Rounds rounds = rounds(scenario, server, pair, cluster);
+                if (rounds.count() == 1) {
+                    table.add(scenario.name(), server.name(), pair, rounds.cold());
+                } else {
+                    table.add(scenario.name() + ", cold", server.name(), pair, rounds.cold());
+                    table.add(scenario.name() + ", warm", server.name(), pair, rounds.warm());
                 }
                 passed++;
             } catch (CheckFailed | IOException wrong) {
@@ -82,10 +80,25 @@ final class Comparison {
         }
     }
 
+    private Rounds rounds(Scenario scenario, ServerChoice server, int pair, Cluster cluster) throws IOException {
+        Rounds rounds = new Rounds();
+        long endAtNanos = System.nanoTime() + options.duration().toNanos();
+        do {
+            Figures figures = run(scenario, cluster, options.load().operations(), "M" + (rounds.count() + 1));
+            out.println(json(scenario, server, pair, figures.values()));
+            rounds.add(figures.values());
+        } while (scenario.warmsUp() && (rounds.count() < options.rounds() || System.nanoTime() < endAtNanos));
+        return rounds;
+    }
+
     private Figures run(Scenario scenario, Cluster cluster, int messages, String stream) throws IOException {
         Load load = options.load().withOperations(Math.max(1, messages / scenario.messagesPerOperation()));
         try (Run run = new Run(cluster, load, stream)) {
-            return scenario.work().run(run);
+            Figures figures = scenario.work().run(run);
+            if (scenario.warmsUp()) {
+                run.clear();
+            }
+            return figures;
         }
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.bench.scenario.Scenario;
 import io.tidemark.bench.scenario.Scenarios;
 import io.tidemark.bench.server.ServerChoice;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param servers the first is compared with each of the others
  * @param load of the measured run; its operations are messages, to be divided by the scenario's share
  * @param warmUp messages of the run before, which isn't measured
- * @param rounds how often the measured run is made on the same servers
+ * @param rounds how often the measured run is made on the same servers, at least
+ * @param duration for which the rounds go on, at least
  */
-record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, Load load, int warmUp, int rounds) {
+record Options(
+        List<ServerChoice> servers,
+        List<Scenario> scenarios,
+        int pairs,
+        Load load,
+        int warmUp,
+        int rounds,
+        Duration duration) {
     static final String USAGE = """
             usage: cluster-tests/bench NAME=PROGRAM[,always][,java=HOME]... [OPTION]...
                    cluster-tests/bench list
@@ -29,7 +38,8 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
               --pairs N              runs of each server, alternating (3)
               --messages N           messages of a run; slower operations are fewer (200000)
               --warm-up N            messages of an unmeasured run before, on the same servers (100000)
-              --rounds N             runs on the same servers; the first is shown as cold, the last as warm (1)
+              --rounds N             runs on the same servers; cold is the first, warm the median of the last third (1)
+              --seconds N            further rounds, until they have taken so long
               --size N               bytes of a payload (128)
               --window N             messages of a connection that wait for their ack (1024)
               --connections N        publishing connections (1)
@@ -45,6 +55,7 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
         int warmUp = 100_000;
         int messages = 200_000;
         int rounds = 1;
+        int seconds = 0;
         int size = 128;
         int window = 1024;
         int connections = 1;
@@ -73,6 +84,7 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
                 case "--messages" -> messages = positive(word, value);
                 case "--warm-up" -> warmUp = Integer.parseInt(value);
                 case "--rounds" -> rounds = positive(word, value);
+                case "--seconds" -> seconds = positive(word, value);
                 case "--size" -> size = positive(word, value);
                 case "--window" -> window = positive(word, value);
                 case "--connections" -> connections = positive(word, value);
@@ -94,7 +106,8 @@ record Options(List<ServerChoice> servers, List<Scenario> scenarios, int pairs, 
                 pairs,
                 new Load(messages, size, window, connections, idleSeconds),
                 warmUp,
-                rounds);
+                rounds,
+                Duration.ofSeconds(seconds));
     }
 
     private static int positive(String option, String value) {

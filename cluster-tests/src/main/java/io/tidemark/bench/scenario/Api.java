@@ -7,7 +7,9 @@ import io.tidemark.bench.wire.EventLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Requests to JetStream's API, one at a time. */
@@ -21,6 +23,7 @@ public final class Api {
 
     private final EventLoop loop;
     private final Connection connection;
+    private final Set<String> streams = new LinkedHashSet<>();
     private int requests;
     private @Nullable String answer;
 
@@ -70,10 +73,23 @@ public final class Api {
      * @param more further fields of its configuration, each after a comma
      */
     public void createStream(String name, int replicas, String more) throws IOException {
-        request("STREAM.CREATE." + name, streamJson(name, replicas, more));
+        createStream(name, streamJson(name, replicas, more));
         if (replicas > 1) {
             awaitTaken(name + ".x");
         }
+    }
+
+    void createStream(String name, String json) throws IOException {
+        request("STREAM.CREATE." + name, json);
+        streams.add(name);
+    }
+
+    /** Deletes those that were created here. */
+    void deleteStreams() throws IOException {
+        for (String name : streams) {
+            request("STREAM.DELETE." + name, "");
+        }
+        streams.clear();
     }
 
     /** Waits until a new stream takes the subject: nats-server may answer a create before this node knows. Nothing is stored. */

@@ -58,7 +58,7 @@ final class Bucket {
     }
 
     void create(Run run) throws IOException {
-        run.api().request("STREAM.CREATE." + stream(), CONFIG.formatted(stream(), name));
+        run.api().createStream(stream(), CONFIG.formatted(stream(), name));
         run.api().awaitTaken(subject(0));
     }
 

@@ -116,6 +116,11 @@ public final class Run implements Closeable {
         return raft.entries() == 0 ? figures : figures.put(operation + "/Raft entry", (double) count / raft.entries());
     }
 
+    /** Deletes what the run has stored, so that the next one finds the servers as this one did: with room, and led alike. */
+    public void clear() throws IOException {
+        api.deleteStreams();
+    }
+
     @Override
     public void close() throws IOException {
         loop.close();
