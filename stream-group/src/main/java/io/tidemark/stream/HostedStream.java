@@ -38,6 +38,7 @@ final class HostedStream {
     private final BlockCache blocks;
     private final Guard guard;
     private final SerialRunner runner;
+    private final Doze doze = new Doze();
 
     // Owned by the runner.
     private @Nullable StreamLeader leader;
@@ -151,13 +152,17 @@ final class HostedStream {
 
     /** What applied commands want its leader to know, in order. */
     void applied(List<StreamEffect> effects) {
-        runner.execute(() -> {
+        runner.defer(() -> {
+            doze.heard();
             for (StreamEffect effect : effects) {
                 if (leader != null) {
                     leader.applied(effect, nowNanos());
                 }
             }
         });
+        if (!doze.outlasts(effects)) {
+            runner.wake();
+        }
     }
 
     // ---- on the runner
@@ -228,6 +233,7 @@ final class HostedStream {
     private void advance() {
         StreamLeader present = leader;
         long deadline = present == null ? Long.MAX_VALUE : advance(present);
+        deadline = Math.min(deadline, doze.after(leader == null || leader.awaitsMessages(), nowNanos()));
         if (deadline == Long.MIN_VALUE) {
             runner.execute(() -> {});
         } else if (deadline < scheduledAtNanos || present == null) {

@@ -32,9 +32,14 @@ final class SerialRunner implements Executor {
 
     @Override
     public void execute(Runnable task) {
+        defer(task);
+        wake();
+    }
+
+    /** Has the tasks run that were deferred. */
+    void wake() {
         synchronized (lock) {
-            tasks.addLast(task);
-            if (isScheduled) {
+            if (isScheduled || tasks.isEmpty()) {
                 return;
             }
             isScheduled = true;

@@ -391,41 +391,4 @@ final class StreamGroupsTest {
     private StreamResponse ask(StreamRequest request) throws Exception {
         return groups.handle(request).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
-
-    /** Everybody listens; what is sent can be waited for. */
-    private static final class QueueOutbox implements Outbox {
-        private final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
-
-        String next() throws InterruptedException {
-            return String.valueOf(sent.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
-        }
-
-        @Override
-        public boolean deliver(
-                String account,
-                String to,
-                @Nullable String queue,
-                String subject,
-                String reply,
-                Bytes headers,
-                Bytes payload) {
-            sent.add(to + " " + subject + " " + reply + " " + headers.utf8());
-            return true;
-        }
-
-        @Override
-        public boolean hasInterest(String account, String subject, @Nullable String queue) {
-            return true;
-        }
-
-        @Override
-        public void publish(String account, String subject, Bytes headers, Bytes payload) {
-            sent.add(subject);
-        }
-
-        @Override
-        public AutoCloseable watch(String account, String subject, Runnable onChange) {
-            return () -> {};
-        }
-    }
 }

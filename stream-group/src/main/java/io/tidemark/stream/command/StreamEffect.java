@@ -18,6 +18,10 @@ public sealed interface StreamEffect {
         public MessagesArrived {
             previous = List.copyOf(previous);
         }
+
+        public boolean isRepublished() {
+            return !previous.isEmpty();
+        }
     }
 
     /** Messages went: by limits, age, purge, delete, roll-up or acks. */

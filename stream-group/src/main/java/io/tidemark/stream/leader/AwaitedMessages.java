@@ -42,6 +42,10 @@ final class AwaitedMessages {
         waits.add(wait);
     }
 
+    boolean isEmpty() {
+        return waits.isEmpty();
+    }
+
     void arrived(MessagesArrived arrived) {
         if (waits.isEmpty()) {
             return;

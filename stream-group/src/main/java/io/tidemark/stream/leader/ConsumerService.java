@@ -212,9 +212,13 @@ abstract class ConsumerService {
     /** Messages that pass the filter arrived, with consecutive sequences. Returns false where nobody could take them. */
     boolean arrived(long first, long last) {
         source.arrived(first, last);
-        boolean isAwaited = push != null || !pulls.isEmpty();
-        hasMore |= isAwaited;
-        return isAwaited;
+        hasMore |= isAwaited();
+        return isAwaited();
+    }
+
+    /** Whether a message that arrives may have a taker. */
+    final boolean isAwaited() {
+        return push != null || !pulls.isEmpty();
     }
 
     /** Returns true where it may go on because of that. */

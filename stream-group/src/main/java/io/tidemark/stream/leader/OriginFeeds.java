@@ -40,6 +40,10 @@ final class OriginFeeds {
         return new OriginFeeds(wanted, feeds);
     }
 
+    boolean isEmpty() {
+        return feeds.isEmpty();
+    }
+
     void close() {
         feeds.forEach(OriginFeed::close);
     }

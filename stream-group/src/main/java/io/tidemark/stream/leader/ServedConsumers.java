@@ -9,6 +9,7 @@ import io.tidemark.stream.state.SequenceHolders;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class ServedConsumers {
     private final SequenceHolders<ConsumerService> waiting = new SequenceHolders<>();
     /** The consumers that have to know of every removal; the others look when they count. */
     private final LinkedHashSet<ConsumerService> attentive = new LinkedHashSet<>();
+
+    /** Those that had a taker when they were last served. */
+    private final Set<ConsumerService> awaited = new HashSet<>();
 
     private record Deadline(long atNanos, ConsumerService consumer) {}
 
@@ -82,6 +86,7 @@ final class ServedConsumers {
             interest.remove(service.filter(), service);
             service.hide();
             attentive.remove(service);
+            awaited.remove(service);
             ready.remove(service);
         }
         return service;
@@ -159,13 +164,23 @@ final class ServedConsumers {
             if (deadline != Long.MIN_VALUE && deadline != Long.MAX_VALUE) {
                 deadlines.add(new Deadline(Math.max(deadline, nowNanos + 1), service));
             }
-            if (service.isAttentive()) {
-                attentive.add(service);
-            } else {
-                attentive.remove(service);
-            }
+            keepIf(service.isAttentive(), service, attentive);
+            keepIf(service.isAwaited(), service, awaited);
         }
         trimDeadlines();
+    }
+
+    private static void keepIf(boolean belongs, ConsumerService service, Set<ConsumerService> set) {
+        if (belongs) {
+            set.add(service);
+        } else {
+            set.remove(service);
+        }
+    }
+
+    /** False where no message that arrives has a taker, until one of them is ready again. */
+    boolean awaitMessages() {
+        return !awaited.isEmpty() || !ready.isEmpty();
     }
 
     /** Makes those ready whose deadline has come. */

@@ -287,7 +287,7 @@ public final class StreamLeader {
     }
 
     private void arrived(MessagesArrived arrived, long nowNanos) {
-        if (!arrived.previous().isEmpty()) {
+        if (arrived.isRepublished()) {
             republisher.republish(arrived);
         }
         if (blocks.arrived(arrived, !consumers.isEmpty())) {
@@ -592,6 +592,11 @@ public final class StreamLeader {
             deadline = Math.min(deadline, deadLetters.nextDeadlineNanos());
         }
         return Math.min(Math.min(deadline, awaited.nextDeadlineNanos()), consumers.nextDeadlineNanos());
+    }
+
+    /** Whether somebody would notice it, if this heard a little later that messages have come or gone. */
+    public boolean awaitsMessages() {
+        return scope == null || consumers.awaitMessages() || !awaited.isEmpty() || !feeds.isEmpty();
     }
 
     /** This member doesn't lead any more. */

@@ -1,0 +1,51 @@
+package io.tidemark.stream;
+
+import io.tidemark.storage.Bytes;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Everybody listens; what is sent can be waited for. */
+final class QueueOutbox implements Outbox {
+    private static final long PATIENCE_SECONDS = 60;
+
+    private final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
+
+    /** How many haven't been taken by {@link #next}. */
+    int count() {
+        return sent.size();
+    }
+
+    String next() throws InterruptedException {
+        return String.valueOf(sent.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public boolean deliver(
+            String account,
+            String to,
+            @Nullable String queue,
+            String subject,
+            String reply,
+            Bytes headers,
+            Bytes payload) {
+        sent.add(to + " " + subject + " " + reply + " " + headers.utf8());
+        return true;
+    }
+
+    @Override
+    public boolean hasInterest(String account, String subject, @Nullable String queue) {
+        return true;
+    }
+
+    @Override
+    public void publish(String account, String subject, Bytes headers, Bytes payload) {
+        sent.add(subject);
+    }
+
+    @Override
+    public AutoCloseable watch(String account, String subject, Runnable onChange) {
+        return () -> {};
+    }
+}
