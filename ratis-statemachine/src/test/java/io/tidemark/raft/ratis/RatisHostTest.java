@@ -80,6 +80,22 @@ class RatisHostTest {
     }
 
     @Test
+    void aSmallEntryAloneIsAppliedByTheThreadThatSyncedItAndALargeOneIsNot() {
+        Group<Register.Put, Long> group = found();
+        Await.until(() -> isAppliedByTheLog(group, "small"), () -> node.register.applier);
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(isAppliedByTheLog(group, "x".repeat(20_000))).isFalse();
+        }
+    }
+
+    private boolean isAppliedByTheLog(Group<Register.Put, Long> group, String text) {
+        Await.result(group.propose(Register.Put.of(text)));
+        Thread log = ((RatisGroup<?, ?, ?>) group).machine().logThread();
+        return log != null && log.equals(node.register.applier);
+    }
+
+    @Test
     void readSeesWhatWasAcknowledged() {
         Group<Register.Put, Long> group = found();
         Await.result(group.propose(Register.Put.of("a")));

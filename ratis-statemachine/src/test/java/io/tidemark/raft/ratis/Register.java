@@ -44,6 +44,9 @@ final class Register implements ReplicatedStateMachine<Register.Put, Long, Strin
     /** Closed, it lets nothing be applied. */
     volatile CountDownLatch gate = new CountDownLatch(0);
 
+    /** The thread that has applied the last command. */
+    volatile @Nullable Thread applier;
+
     volatile boolean opens = true;
     private long count;
 
@@ -91,6 +94,7 @@ final class Register implements ReplicatedStateMachine<Register.Put, Long, Strin
         if (command.payload().equals(Bytes.utf8("rotten"))) {
             throw new CorruptException("a block has another checksum", new IllegalStateException());
         }
+        applier = Thread.currentThread();
         count++;
         batch.put(ROWS, key(count), command.payload());
         return new Outcome<>(count, List.of("stored " + count));

@@ -59,7 +59,7 @@ public final class ShortcutDivision extends RaftServerImpl {
          */
         void appending(LogEntryProto entry, @Nullable Object proposal);
 
-        /** The entry is committed. One at a time, in their order, on one thread. */
+        /** The entry is committed. One at a time, in their order. */
         void apply(LogEntryProto entry);
 
         /** Like {@link #apply}, for an entry that names the members. */
@@ -91,6 +91,7 @@ public final class ShortcutDivision extends RaftServerImpl {
     private final ApplySignal applySignal = new ApplySignal(
             getMemberId(),
             () -> getInfo().getLastAppliedIndex() + 1 >= getRaftLog().getNextIndex());
+    private final SoleVoter soleVoter = new SoleVoter(this, applySignal);
     private final SnapshotInstallationHandler installation;
     private final Object installNotices = new Object();
     private final Gate eventLoops = new Gate();
@@ -187,6 +188,7 @@ public final class ShortcutDivision extends RaftServerImpl {
                             .setLogData(content))
                     .build();
             machine.appending(entry, proposal);
+            soleVoter.proposing(index, content.size());
             log.appendEntry(entry).whenComplete((done, thrown) -> {
                 if (thrown != null) {
                     closeLog(log, thrown);
@@ -403,7 +405,8 @@ public final class ShortcutDivision extends RaftServerImpl {
 
     /**
      * The leader's own log has been written up to another entry. On the log's thread, which must not wait for Ratis' monitor:
-     * who holds it may wait for the log. So where a majority waits for this member, the thread that applies commits.
+     * who holds it may wait for the log. So where a majority waits for this member, the thread that applies commits, but
+     * for what a {@link SoleVoter} does here.
      */
     @Override
     void submitUpdateCommitEvent() {
@@ -412,7 +415,7 @@ public final class ShortcutDivision extends RaftServerImpl {
             Voters known = voters(leader);
             if (known == null || applier == null) {
                 leader.submitUpdateCommitEvent();
-            } else if (known.mayCommit(getRaftLog())) {
+            } else if (known.mayCommit(getRaftLog()) && !soleVoter.apply(known)) {
                 applySignal.signal(() -> commit(leader));
             }
         }

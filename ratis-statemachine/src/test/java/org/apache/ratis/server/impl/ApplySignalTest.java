@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,44 @@ class ApplySignalTest {
         signal.endRest();
 
         assertThat(signal.await(1, TimeUnit.MILLISECONDS)).isFalse();
+    }
+
+    @Test
+    void nobodyStandsInForAThreadThatIsAwakeOrHasEnded() throws InterruptedException {
+        ApplySignal signal = new ApplySignal("s", () -> true);
+        assertThat(signal.standIn(() -> {})).as("before its first wait").isFalse();
+
+        signal.signal();
+        signal.await(1, TimeUnit.MINUTES);
+
+        assertThat(CompletableFuture.supplyAsync(() -> signal.standIn(() -> {})).join())
+                .isFalse();
+    }
+
+    @Test
+    void theThreadGoesOnOnlyBehindItsStandInAndThrowsWhatThatHasThrown() throws InterruptedException {
+        CountDownLatch isWaiting = new CountDownLatch(1);
+        ApplySignal signal = new ApplySignal("s", () -> {
+            isWaiting.countDown();
+            return true;
+        });
+        FutureTask<Boolean> wait = new FutureTask<>(() -> signal.await(1, TimeUnit.MINUTES));
+        Thread thread = new Thread(wait);
+        thread.start();
+        isWaiting.await();
+        RuntimeException thrown = new IllegalArgumentException();
+
+        boolean hasStoodIn = signal.standIn(() -> {
+            signal.signal();
+            while (thread.getState() != Thread.State.WAITING && !wait.isDone()) {
+                Thread.onSpinWait();
+            }
+            throw thrown;
+        });
+
+        assertThat(hasStoodIn).isTrue();
+        assertThatThrownBy(wait::get).rootCause().isSameAs(thrown);
+        assertThat(signal.standIn(() -> {})).isFalse();
     }
 
     @Test
