@@ -58,9 +58,6 @@ final class Database {
     /** Unflushed ones of a table: the first read behind each sorts them all again. */
     private static final int RANGE_DELETIONS_MAX = 1000;
 
-    /** Small: blob files die whole as retention moves on, so that almost nothing is written again. */
-    static final double BLOB_COLLECTION_AGE_CUTOFF = 0.05;
-
     /** Guards everything native: used under the read lock, freed under the write lock. */
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
 
@@ -373,7 +370,7 @@ final class Database {
                     .setMinBlobSize(MIN_BLOB_BYTES)
                     .setBlobFileSize(BLOB_FILE_BYTES)
                     .setEnableBlobGarbageCollection(true)
-                    .setBlobGarbageCollectionAgeCutoff(BLOB_COLLECTION_AGE_CUTOFF);
+                    .setBlobGarbageCollectionAgeCutoff(ValueFiles.NONE);
         }
         return family;
     }

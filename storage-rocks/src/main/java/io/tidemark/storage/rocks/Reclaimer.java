@@ -5,7 +5,6 @@ import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.Deletions.Span;
-import java.io.File;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +35,9 @@ final class Reclaimer implements AutoCloseable {
     private static final long RETRY_MILLIS = 10_000;
     private static final long LOOK_MILLIS = 15_000;
     private static final int MAX_REST_SECONDS = 30;
-    private static final long SPARED_GARBAGE_BYTES = 16 << 20;
 
     private final Database database;
+    private final List<ValueFiles> valueFiles;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("store-reclaim"));
     private final CompactRangeOptions deleted = options(BottommostLevelCompaction.kIfHaveCompactionFilter);
@@ -55,6 +53,10 @@ final class Reclaimer implements AutoCloseable {
 
     Reclaimer(Database database) {
         this.database = database;
+        valueFiles = database.tables().stream()
+                .filter(table -> table.values() == Table.Values.LARGE)
+                .map(table -> new ValueFiles(database, table))
+                .toList();
         later(this::look, LOOK_MILLIS);
     }
 
@@ -82,6 +84,16 @@ final class Reclaimer implements AutoCloseable {
             reclaim(due);
         }
         later(this::look, LOOK_MILLIS);
+        for (ValueFiles files : valueFiles) {
+            try {
+                files.review();
+            } catch (RocksDBException e) {
+                LOG.warn(
+                        "the files of large values can't be looked after table={} cause={}",
+                        files.table().name(),
+                        e.toString());
+            }
+        }
     }
 
     private void reclaim(List<Span> spans) {
@@ -135,9 +147,9 @@ final class Reclaimer implements AutoCloseable {
             for (Span span : ranges) {
                 compact(span);
             }
-            for (Table table : database.tables()) {
-                if (!closed.get() && isMostlyGarbage(table)) {
-                    rewrite(table);
+            for (ValueFiles files : valueFiles) {
+                if (!closed.get() && files.census().isWorthRewriting()) {
+                    rewrite(files);
                 }
             }
         } catch (RocksDBException | StorageException e) {
@@ -167,9 +179,9 @@ final class Reclaimer implements AutoCloseable {
 
     private void rewrite(Runnable done) {
         try {
-            for (Table table : database.tables()) {
-                if (table.values() == Table.Values.LARGE && !closed.get()) {
-                    rewrite(table);
+            for (ValueFiles files : valueFiles) {
+                if (!closed.get()) {
+                    rewrite(files);
                 }
             }
             if (!closed.get()) {
@@ -184,35 +196,11 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private void rewrite(Table table) throws RocksDBException {
-        LOG.info("large values are written anew, to free what was deleted before table={}", table.name());
-        try {
-            collectFrom(table, 1);
-            database.rocks().compactRange(database.family(table), null, null, whole);
-        } finally {
-            collectFrom(table, Database.BLOB_COLLECTION_AGE_CUTOFF);
-        }
-    }
-
-    /**
-     * Values that were written at the same time share files, which one that lives keeps whole. True where writing all anew
-     * frees more than it writes, and the disk has room for it.
-     */
-    private boolean isMostlyGarbage(Table table) throws RocksDBException {
-        long garbage = database.rocks().getLongProperty(database.family(table), "rocksdb.live-blob-file-garbage-size");
-        long alive = database.rocks().getLongProperty(database.family(table), "rocksdb.live-blob-file-size") - garbage;
-        return garbage > alive + SPARED_GARBAGE_BYTES
-                && new File(database.rocks().getName()).getUsableSpace() > 2 * alive;
-    }
-
-    /** @param ageCutoff the share of the files, oldest first, whose values a compaction moves to new ones */
-    private void collectFrom(Table table, double ageCutoff) throws RocksDBException {
-        database.rocks()
-                .setOptions(
-                        database.family(table),
-                        MutableColumnFamilyOptions.builder()
-                                .setBlobGarbageCollectionAgeCutoff(ageCutoff)
-                                .build());
+    private void rewrite(ValueFiles files) throws RocksDBException {
+        LOG.info(
+                "large values are written anew, to free what was deleted before table={}",
+                files.table().name());
+        files.rewrite(whole);
     }
 
     /** Ends what is under way; before the database is closed. */

@@ -1,0 +1,96 @@
+package io.tidemark.storage.rocks;
+
+import io.tidemark.storage.Table;
+import java.io.File;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDBException;
+
+/**
+ * The files of one table's large values, and whether compactions move what lives in them. Values that were written at the same
+ * time share a file, which one that lives keeps whole, and each flush begins another. RocksDB can empty the oldest files, but
+ * does so in every compaction, whatever they hold: a store of 100 GB would write 5 GB anew for each few flushes. So it may only
+ * while that gains something, and what is moved is in proportion to what was deleted or flushed. One thread at a time, which
+ * keeps the database from being closed.
+ */
+final class ValueFiles {
+    /** RocksDB's age cutoff, with which a database opens: the share of the files, oldest first, that a compaction empties. */
+    static final double NONE = 0;
+
+    private static final double OLDEST = 0.05;
+    private static final double ALL = 1;
+    private static final long SPARED_GARBAGE_BYTES = 16 << 20;
+    private static final long SPARED_FILES = 500;
+
+    /** An eighth of a full file. */
+    private static final long WANTED_MEAN_BYTES = 8 << 20;
+
+    private final Database database;
+    private final Table table;
+    private double emptied = NONE;
+
+    ValueFiles(Database database, Table table) {
+        this.database = database;
+        this.table = table;
+    }
+
+    /** What the files hold, as far as compactions have counted it, and what their disk has left. */
+    record Census(long files, long aliveBytes, long garbageBytes, long freeBytes) {
+        /** Garbage may be a quarter of what lives; where the disk has less than that left, down to a twentieth. */
+        boolean isWasteful() {
+            long borneBytes = Math.max(aliveBytes / 20, Math.min(aliveBytes / 4, freeBytes));
+            return garbageBytes > borneBytes + SPARED_GARBAGE_BYTES
+                    || files > aliveBytes / WANTED_MEAN_BYTES + SPARED_FILES;
+        }
+
+        /** Whether writing all anew frees more than it writes, and the disk has room for it. */
+        boolean isWorthRewriting() {
+            return garbageBytes > aliveBytes + SPARED_GARBAGE_BYTES && freeBytes > 2 * aliveBytes;
+        }
+    }
+
+    Table table() {
+        return table;
+    }
+
+    Census census() throws RocksDBException {
+        long garbage = property("rocksdb.live-blob-file-garbage-size");
+        return new Census(
+                property("rocksdb.num-blob-files"),
+                property("rocksdb.live-blob-file-size") - garbage,
+                garbage,
+                new File(database.rocks().getName()).getUsableSpace());
+    }
+
+    private long property(String name) throws RocksDBException {
+        return database.rocks().getLongProperty(database.family(table), name);
+    }
+
+    /** Decides for the compactions that begin from now on. */
+    void review() throws RocksDBException {
+        empty(census().isWasteful() ? OLDEST : NONE);
+    }
+
+    /** Writes all values that live to new files, and waits for that. */
+    void rewrite(CompactRangeOptions whole) throws RocksDBException {
+        try {
+            empty(ALL);
+            database.rocks().compactRange(database.family(table), null, null, whole);
+        } finally {
+            empty(NONE);
+        }
+    }
+
+    private void empty(double share) throws RocksDBException {
+        if (share != emptied) {
+            emptied = Double.NaN; // RocksDB may take the option and fail to write it down: then it is set again
+            database.rocks()
+                    .setOptions(
+                            database.family(table),
+                            MutableColumnFamilyOptions.builder()
+                                    .setBlobGarbageCollectionAgeCutoff(share)
+                                    .build());
+            emptied = share;
+        }
+    }
+}

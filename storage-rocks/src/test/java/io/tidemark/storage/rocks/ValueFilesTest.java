@@ -1,0 +1,131 @@
+package io.tidemark.storage.rocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Table;
+import io.tidemark.storage.rocks.ValueFiles.Census;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.RocksDBException;
+
+class ValueFilesTest {
+    private static final Table LARGE = new Table("large", Table.Values.LARGE);
+    private static final int KEPT = 1;
+    private static final int PASSING = 2;
+    private static final int FLUSHES = 40;
+    private static final int MEGABYTE = 1 << 20;
+
+    @TempDir
+    private Path directory;
+
+    private Database database;
+    private ValueFiles files;
+
+    @BeforeEach
+    void open() {
+        database = new Database(directory, List.of(LARGE), RocksOptions.defaults());
+        files = new ValueFiles(database, LARGE);
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void whatOnlyGrowsIsWrittenOnce() throws IOException, RocksDBException {
+        write(0, 1000);
+        List<Path> first = names();
+        for (int key = 1; key < FLUSHES; key++) {
+            write(key, 1000);
+        }
+
+        files.review();
+        compact();
+
+        assertThat(names()).hasSize(FLUSHES).containsAll(first);
+    }
+
+    @Test
+    void filesThatFewValuesKeepAreEmptiedUntilLittleIsWasted() throws RocksDBException {
+        for (int key = 0; key < FLUSHES; key++) {
+            write(key, MEGABYTE);
+        }
+        try (NativeBatch batch = new NativeBatch(database, PASSING, 0)) {
+            batch.deleteRange(LARGE, Bytes.EMPTY, null);
+            batch.write();
+        }
+        compact();
+        assertThat(files.census().garbageBytes()).isGreaterThan((long) FLUSHES * MEGABYTE);
+
+        for (int i = 0; i < FLUSHES; i++) {
+            files.review();
+            compact();
+        }
+
+        assertThat(files.census().garbageBytes()).isBetween(10L * MEGABYTE, 17L * MEGABYTE);
+        assertThat(database.get(LARGE, database.latest(), RangeKeys.key(KEPT, key(0))))
+                .hasSize(1000);
+    }
+
+    @Test
+    void aQuarterOfGarbageOrManySmallFilesAreWasteful() {
+        long alive = 100L << 30;
+
+        assertThat(new Census(1600, alive, alive / 5, alive).isWasteful()).isFalse();
+        assertThat(new Census(1600, alive, alive / 3, alive).isWasteful()).isTrue();
+        assertThat(new Census(10_000, alive, 0, alive).isWasteful()).isFalse();
+        assertThat(new Census(20_000, alive, 0, alive).isWasteful()).isTrue();
+        assertThat(new Census(1000, MEGABYTE, 0, alive).isWasteful()).isTrue();
+    }
+
+    @Test
+    void lessGarbageIsWastefulOnADiskThatRunsFull() {
+        long alive = 100L << 30;
+
+        assertThat(new Census(1600, alive, alive / 5, alive / 10).isWasteful()).isTrue();
+        assertThat(new Census(1600, alive, alive / 50, 0).isWasteful()).isFalse();
+    }
+
+    /** One file, with a value of each range. */
+    private void write(int key, int passingBytes) {
+        put(KEPT, key, 1000);
+        put(PASSING, key, passingBytes);
+        database.flush();
+    }
+
+    private void put(int range, int key, int bytes) {
+        try (NativeBatch batch = new NativeBatch(database, range, bytes)) {
+            batch.put(LARGE, key(key), Bytes.wrap(new byte[bytes]));
+            batch.write();
+        }
+    }
+
+    private static Bytes key(int number) {
+        return new BytesWriter(4).i32(number).toBytes();
+    }
+
+    private void compact() throws RocksDBException {
+        try (CompactRangeOptions all = new CompactRangeOptions()) {
+            all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
+            database.rocks().compactRange(database.family(LARGE), null, null, all);
+        }
+    }
+
+    private List<Path> names() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(file -> file.toString().endsWith(".blob")).toList();
+        }
+    }
+}
