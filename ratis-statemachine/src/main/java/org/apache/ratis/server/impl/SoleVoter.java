@@ -53,6 +53,7 @@ final class SoleVoter {
                 && signal.standIn(() -> {
                     log.updateCommitIndex(index, voters.leader().getCurrentTerm(), true);
                     call(APPLY, division.getState().getStateMachineUpdater(), NONE_UNDER_WAY);
-                });
+                })
+                && log.getLastCommittedIndex() >= index;
     }
 }
