@@ -53,7 +53,6 @@ final class Database {
 
     private static final String DEFAULT_FAMILY = "default";
     private static final long MIN_BLOB_BYTES = 256;
-    private static final long BLOB_FILE_BYTES = 64L << 20;
 
     /** Unflushed ones of a table: the first read behind each sorts them all again. */
     private static final int RANGE_DELETIONS_MAX = 1000;
@@ -368,7 +367,7 @@ final class Database {
         if (table.values() == Table.Values.LARGE) {
             family.setEnableBlobFiles(true)
                     .setMinBlobSize(MIN_BLOB_BYTES)
-                    .setBlobFileSize(BLOB_FILE_BYTES)
+                    .setBlobFileSize(ValueFiles.FILE_BYTES)
                     .setEnableBlobGarbageCollection(true)
                     .setBlobGarbageCollectionAgeCutoff(ValueFiles.NONE);
         }

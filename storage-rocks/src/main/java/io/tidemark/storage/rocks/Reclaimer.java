@@ -58,6 +58,7 @@ final class Reclaimer implements AutoCloseable {
                 .map(table -> new ValueFiles(database, table))
                 .toList();
         later(this::look, LOOK_MILLIS);
+        later(this::review, LOOK_MILLIS);
     }
 
     private static CompactRangeOptions options(BottommostLevelCompaction bottommost) {
@@ -84,9 +85,13 @@ final class Reclaimer implements AutoCloseable {
             reclaim(due);
         }
         later(this::look, LOOK_MILLIS);
+    }
+
+    private void review() {
+        boolean isEmptying = false;
         for (ValueFiles files : valueFiles) {
             try {
-                files.review();
+                isEmptying |= files.review();
             } catch (RocksDBException e) {
                 LOG.warn(
                         "the files of large values can't be looked after table={} cause={}",
@@ -94,6 +99,7 @@ final class Reclaimer implements AutoCloseable {
                         e.toString());
             }
         }
+        later(this::review, isEmptying ? PAUSE_MILLIS : LOOK_MILLIS);
     }
 
     private void reclaim(List<Span> spans) {

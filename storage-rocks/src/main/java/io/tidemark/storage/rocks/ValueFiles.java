@@ -14,16 +14,23 @@ import org.rocksdb.RocksDBException;
  * keeps the database from being closed.
  */
 final class ValueFiles {
+    static final long FILE_BYTES = 64L << 20;
+
     /** RocksDB's age cutoff, with which a database opens: the share of the files, oldest first, that a compaction empties. */
     static final double NONE = 0;
 
     private static final double OLDEST = 0.05;
     private static final double ALL = 1;
+
+    /** From which share of garbage in those files RocksDB begins compactions for their sake. */
+    private static final double AT_ONCE = 0;
+
+    private static final double ONLY_IF_DEAD = 1;
+
     private static final long SPARED_GARBAGE_BYTES = 16 << 20;
     private static final long SPARED_FILES = 500;
 
-    /** An eighth of a full file. */
-    private static final long WANTED_MEAN_BYTES = 8 << 20;
+    private static final long WANTED_MEAN_BYTES = FILE_BYTES / 8;
 
     private final Database database;
     private final Table table;
@@ -41,6 +48,12 @@ final class ValueFiles {
             long borneBytes = Math.max(aliveBytes / 20, Math.min(aliveBytes / 4, freeBytes));
             return garbageBytes > borneBytes + SPARED_GARBAGE_BYTES
                     || files > aliveBytes / WANTED_MEAN_BYTES + SPARED_FILES;
+        }
+
+        /** What is moved is written before its old files go, so it may take half of the disk's room. */
+        double shareToEmpty() {
+            long fitting = freeBytes / 2 / FILE_BYTES;
+            return isWasteful() ? Math.min(OLDEST, (double) fitting / files) : NONE;
         }
 
         /** Whether writing all anew frees more than it writes, and the disk has room for it. */
@@ -66,9 +79,10 @@ final class ValueFiles {
         return database.rocks().getLongProperty(database.family(table), name);
     }
 
-    /** Decides for the compactions that begin from now on. */
-    void review() throws RocksDBException {
-        empty(census().isWasteful() ? OLDEST : NONE);
+    /** Begins or ends the emptying of old files. Returns whether it goes on: then it does so without a pause until the next call. */
+    boolean review() throws RocksDBException {
+        empty(census().shareToEmpty());
+        return emptied != NONE;
     }
 
     /** Writes all values that live to new files, and waits for that. */
@@ -89,6 +103,7 @@ final class ValueFiles {
                             database.family(table),
                             MutableColumnFamilyOptions.builder()
                                     .setBlobGarbageCollectionAgeCutoff(share)
+                                    .setBlobGarbageCollectionForceThreshold(share == ALL ? ONLY_IF_DEAD : AT_ONCE)
                                     .build());
             emptied = share;
         }

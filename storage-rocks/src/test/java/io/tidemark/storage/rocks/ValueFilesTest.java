@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +60,7 @@ class ValueFilesTest {
     }
 
     @Test
-    void filesThatFewValuesKeepAreEmptiedUntilLittleIsWasted() throws RocksDBException {
+    void filesThatFewValuesKeepAreEmptiedAlsoWhereNothingIsWritten() throws RocksDBException {
         for (int key = 0; key < FLUSHES; key++) {
             write(key, MEGABYTE);
         }
@@ -69,12 +71,13 @@ class ValueFilesTest {
         compact();
         assertThat(files.census().garbageBytes()).isGreaterThan((long) FLUSHES * MEGABYTE);
 
-        for (int i = 0; i < FLUSHES; i++) {
-            files.review();
-            compact();
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (files.review()) {
+            assertThat(System.nanoTime()).as("%s", files.census()).isLessThan(deadline);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
 
-        assertThat(files.census().garbageBytes()).isBetween(10L * MEGABYTE, 17L * MEGABYTE);
+        assertThat(files.census().garbageBytes()).isLessThan(17L * MEGABYTE);
         assertThat(database.get(LARGE, database.latest(), RangeKeys.key(KEPT, key(0))))
                 .hasSize(1000);
     }
@@ -96,6 +99,16 @@ class ValueFilesTest {
 
         assertThat(new Census(1600, alive, alive / 5, alive / 10).isWasteful()).isTrue();
         assertThat(new Census(1600, alive, alive / 50, 0).isWasteful()).isFalse();
+    }
+
+    @Test
+    void noMoreIsMovedAtOnceThanHalfOfTheDisksRoomTakes() {
+        long alive = 100L << 30;
+
+        assertThat(new Census(2000, alive, alive / 3, alive).shareToEmpty()).isEqualTo(0.05);
+        assertThat(new Census(2000, alive, alive / 3, 20 * ValueFiles.FILE_BYTES).shareToEmpty())
+                .isEqualTo(0.005);
+        assertThat(new Census(2000, alive, alive / 3, 0).shareToEmpty()).isZero();
     }
 
     /** One file, with a value of each range. */
