@@ -13,6 +13,7 @@ final class BlockCursor implements MessageCursor {
     private final BlockLog log;
     private final SubjectFilter filter;
     private final long from;
+    private final long to;
     private final BlockLog.Blocks blocks;
     private @Nullable BlockInfo info;
     private MessageBlock.@Nullable Walk walk;
@@ -20,6 +21,12 @@ final class BlockCursor implements MessageCursor {
     private boolean lastPasses;
 
     BlockCursor(Reads reads, BlockLog log, SubjectFilter filter, long from) {
+        this(reads, log, filter, from, Long.MAX_VALUE);
+    }
+
+    /** Between two sequences (inclusive). */
+    BlockCursor(Reads reads, BlockLog log, SubjectFilter filter, long from, long to) {
+        this.to = to;
         this.reads = reads;
         this.log = log;
         this.filter = filter;
@@ -33,7 +40,7 @@ final class BlockCursor implements MessageCursor {
             MessageBlock.Walk current = walk;
             BlockInfo of = info;
             if (current == null || of == null) {
-                if (!blocks.next()) {
+                if (!blocks.next() || blocks.info().firstSequence() > to) {
                     return false;
                 }
                 BlockInfo opened = blocks.info();
@@ -46,7 +53,7 @@ final class BlockCursor implements MessageCursor {
                 continue;
             }
             long sequence = of.firstSequence() + current.index();
-            if (sequence >= from && of.isAlive(sequence) && passes(current)) {
+            if (sequence >= from && sequence <= to && of.isAlive(sequence) && passes(current)) {
                 return true;
             }
         }

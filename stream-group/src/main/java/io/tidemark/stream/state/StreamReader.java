@@ -28,14 +28,6 @@ public final class StreamReader {
     /** A filter that so many subjects pass, or more, is served by reading all blocks. */
     private static final int MAX_MERGED_SUBJECTS = 64;
 
-    /** Where a stream has more subjects than this, looking at so many messages costs less than a walk over its subjects. */
-    private static final int NEAR = 256;
-
-    private static final int NEAREST = 16;
-
-    /** Near messages are read only up to this average size: larger ones cost more to read than their subjects do. */
-    private static final int MAX_NEAR_BYTES = 4096;
-
     private final Reads reads;
     private final int stream;
     private final ReadBlocks read;
@@ -293,6 +285,9 @@ public final class StreamReader {
         if (isEverything(filter)) {
             return new BlockCursor(reads, blocks(), SubjectFilter.ALL, fromSequence);
         }
+        if (near(filter).areSoonerFound(fromSequence)) {
+            return new BlockCursor(reads, blocks(), filter, fromSequence);
+        }
         Totals totals = totals();
         Map<Bytes, SubjectSummary> subjects = new TreeMap<>();
         try (SubjectMatches matches = subjects(filter)) {
@@ -332,7 +327,7 @@ public final class StreamReader {
             return totals.hasGaps() ? blocks().previousLive(reads, upTo) : upTo;
         }
         Totals totals = totals();
-        long last = lastNear(filter, totals, Math.min(upToSequence, totals.lastSequence));
+        long last = near(filter).last(Math.min(upToSequence, totals.lastSequence));
         return last > 0 ? last : lastBySubjects(filter, totals, upToSequence);
     }
 
@@ -355,8 +350,9 @@ public final class StreamReader {
             return countAll(fromSequence);
         }
         Totals totals = totals();
-        if (totals.lastSequence - fromSequence < NEAR && walksManySubjects(filter, totals)) {
-            return matching(filter, fromSequence, totals.lastSequence).size();
+        NearMessages near = near(filter);
+        if (near.areSoonerCounted(fromSequence)) {
+            return near.count(fromSequence, totals.lastSequence, Long.MAX_VALUE);
         }
         long count = 0;
         try (SubjectMatches matches = subjects(filter)) {
@@ -410,39 +406,8 @@ public final class StreamReader {
                 && SubjectIndex.walksMoreThan(reads, stream, filter, subjects);
     }
 
-    private boolean walksManySubjects(SubjectFilter filter, Totals totals) {
-        return totals.subjects > NEAR
-                && filter.hasWildcard()
-                && totals.bytes < totals.messages * MAX_NEAR_BYTES
-                && SubjectIndex.walksMoreThan(reads, stream, filter, 2 * NEAREST);
-    }
-
-    /** The last matching sequence where it is close before {@code upTo} and the subjects are many; else 0. */
-    private long lastNear(SubjectFilter filter, Totals totals, long upTo) {
-        if (!walksManySubjects(filter, totals)) {
-            return 0;
-        }
-        for (int distance = NEAREST; distance <= NEAR; distance *= 4) {
-            List<Long> near = matching(filter, upTo - distance, upTo);
-            if (!near.isEmpty()) {
-                return near.get(near.size() - 1);
-            }
-        }
-        return 0;
-    }
-
-    /** The matching sequences between two that are close together (inclusive), found by reading their messages. */
-    private List<Long> matching(SubjectFilter filter, long from, long to) {
-        List<Long> found = new ArrayList<>();
-        try (MessageCursor messages =
-                new BlockCursor(reads, blocks(), SubjectFilter.ALL, Math.max(from, blocks().totals().firstSequence))) {
-            while (messages.next() && messages.message().sequence() <= to) {
-                if (filter.matches(messages.message().subject())) {
-                    found.add(messages.message().sequence());
-                }
-            }
-        }
-        return found;
+    private NearMessages near(SubjectFilter filter) {
+        return new NearMessages(reads, stream, blocks(), filter);
     }
 
     /** The last sequence of each matching subject at or before {@code upToSequence}, ascending; at most {@code limit} + 1. */

@@ -34,6 +34,7 @@ final class SubjectIndex {
     private final int stream;
     private final Totals totals;
     private final BooleanSupplier isLimited;
+    private final RowGaps gaps = new RowGaps();
     private final Map<Bytes, SubjectSummary> kept = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, SubjectSummary> eldest) {
@@ -124,6 +125,7 @@ final class SubjectIndex {
 
     private void list(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
         batch.put(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, block), Offsets.encode(offsets));
+        gaps.listed(subject, block);
     }
 
     /** Writes a subject's part of a block into which messages were moved; {@link #drop} came before. */
@@ -264,11 +266,12 @@ final class SubjectIndex {
     }
 
     long cachedBytes() {
-        return SUMMARY_BYTES * kept.size();
+        return SUMMARY_BYTES * kept.size() + gaps.bytes();
     }
 
     void dropCache() {
         kept.clear();
+        gaps.clear();
     }
 
     private void delete(WriteBatch batch, Bytes subject) {
@@ -281,17 +284,33 @@ final class SubjectIndex {
         kept.put(subject, summary);
     }
 
+    /** The newest message that is left where the summary's last one has gone. */
     private Place lastPlace(Reads reads, Bytes subject, SubjectSummary summary) {
         long upTo = summary.last.sequence();
-        try (SubjectRows rows = SubjectRows.backward(reads, stream, subject, summary, 0, upTo)) {
+        for (long high = upTo; high >= 0; ) {
+            RowGaps.Gap gap = gaps.below(subject, high);
+            Place found = gap.upTo() < high ? lastPlace(reads, subject, summary, gap.upTo() + 1, high) : null;
+            if (found != null) {
+                gaps.lastRowIs(subject, found.block(), upTo);
+                return found;
+            }
+            high = gap.from() - 1;
+        }
+        throw new IllegalStateException("stream " + stream + ": no index rows for " + subject);
+    }
+
+    /** In the blocks that start between two sequences (inclusive); null where they have no row. */
+    private @Nullable Place lastPlace(Reads reads, Bytes subject, SubjectSummary summary, long low, long high) {
+        try (SubjectRows rows = SubjectRows.backward(reads, stream, subject, summary, low, high)) {
             while (rows.next()) {
-                int offset = rows.offsets().previousSetBit((int) Math.min(Integer.MAX_VALUE, upTo - rows.block()));
+                long lastOffset = summary.last.sequence() - rows.block();
+                int offset = rows.offsets().previousSetBit((int) Math.min(Integer.MAX_VALUE, lastOffset));
                 if (offset >= 0) {
                     return new Place(rows.block() + offset, rows.block(), SubjectSummary.UNKNOWN_SIZE);
                 }
             }
+            return null;
         }
-        throw new IllegalStateException("stream " + stream + ": no index rows for " + subject);
     }
 
     /** The summary without what a {@link Cut} has removed, which isn't all. Counts what went or what stays: the shorter stretch. */
@@ -404,9 +423,9 @@ final class SubjectIndex {
     }
 
     /** Whether finding the subjects that pass a filter with wildcards means looking at more than so many. */
-    static boolean walksMoreThan(Reads reads, int stream, SubjectFilter filter, int subjects) {
+    static boolean walksMoreThan(Reads reads, int stream, SubjectFilter filter, long subjects) {
         Bytes low = summaryKey(stream, Bytes.utf8(SubjectMatches.commonPrefix(filter)));
-        int seen = 0;
+        long seen = 0;
         try (Cursor rows = reads.scan(SUBJECTS, low, low.prefixEnd())) {
             while (seen <= subjects && rows.next()) {
                 seen++;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a command touches doesn't grow with what the stream has held. */
 final class BoundedWorkTest {
@@ -60,6 +61,56 @@ final class BoundedWorkTest {
             }
         }
         assertThat(late).isLessThanOrEqualTo(early);
+    }
+
+    /** As jobs are acked behind some that nobody finishes: so many at a time, the newest first. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 50})
+    void removingTheLastOfASubjectDoesNotWalkOverThoseRemovedBefore(int atOnce) {
+        configure("").accept(this);
+        stream.publish(3, i -> "b");
+        long early = 0;
+        long late = 0;
+        for (int i = 0; i < ROUNDS; i += atOnce) {
+            for (int j = 0; j < atOnce; j++) {
+                publish("b", "");
+            }
+            long last = stream.reader().lastSequence();
+            stream.rows.take();
+            for (int j = 0; j < atOnce; j++) {
+                stream.frame(new FrameOperation.Delete(last - j, FrameOperation.Erase.UNLINK));
+            }
+            early += i >= 600 && i < 750 ? stream.rows.take() : 0;
+            late += i >= ROUNDS - 150 ? stream.rows.take() : 0;
+            assertThat(stream.reader().lastSequence(SubjectFilter.of("b"), Long.MAX_VALUE))
+                    .isEqualTo(3);
+        }
+
+        assertThat(late).isPositive().isLessThanOrEqualTo(early);
+    }
+
+    @Test
+    void aWildcardAmongManySubjectsIsReadAndCountedWithoutAWalkOverThem() {
+        configure("").accept(this);
+        for (int i = 0; i < MANY; i += BLOCK) {
+            MessageBlock.Builder block = new MessageBlock.Builder(BLOCK * 30);
+            for (int j = i; j < i + BLOCK; j++) {
+                block.add(Bytes.utf8("a.%d.%06d".formatted(j % 2, j)), Bytes.EMPTY, Bytes.utf8("x"));
+            }
+            stream.append(block.build());
+        }
+        StreamReader reader = new StreamReader(stream.counted(), StreamHarness.STREAM);
+        SubjectFilter odd = SubjectFilter.of("a.1.*");
+        stream.rows.take();
+
+        assertThat(reader.nextSequence(odd, MANY - 1)).isEqualTo(MANY);
+        assertThat(reader.nextSequence(odd, MANY + 1)).isZero();
+        assertThat(reader.nextSequence(odd, MANY / 2 + 1)).isEqualTo(MANY / 2 + 2);
+        assertThat(reader.nextSequence(SubjectFilter.of("a.*.none"), MANY - 2000))
+                .isZero();
+        assertThat(reader.count(odd, MANY - 1999)).isEqualTo(1000);
+
+        assertThat(stream.rows.take()).isBetween(1L, 1000L);
     }
 
     @Test
