@@ -34,7 +34,7 @@ final class HeadStart {
     }
 
     /** In the order in which a node needs it. */
-    static void run(boolean hasStore) {
+    private static void run(boolean hasStore) {
         SigningKey.ofServer();
         ExchangeKey.create();
         ManagementFactory.getOperatingSystemMXBean();
