@@ -88,6 +88,15 @@ public final class Bytes implements Comparable<Bytes> {
         return ByteBuffer.wrap(array, offset, size).slice().asReadOnlyBuffer();
     }
 
+    /** True where all are below 0x80: as text they are the same in every encoding that is in use. */
+    public boolean isAscii() {
+        int all = 0;
+        for (int at = offset, end = offset + size; at < end; at++) {
+            all |= array[at];
+        }
+        return all >= 0;
+    }
+
     public String utf8() {
         return new String(array, offset, size, StandardCharsets.UTF_8);
     }

@@ -2,6 +2,7 @@ package io.tidemark.storage;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Builds {@link Bytes}: numbers are big-endian, so that unsigned keys sort as their numbers. One owner at a time. */
 public final class BytesWriter {
@@ -85,6 +86,12 @@ public final class BytesWriter {
             rest /= 10;
         }
         size += digits;
+        return this;
+    }
+
+    /** Takes back all but the first bytes. What {@link #toBytes} has shown of the others is overwritten. */
+    public BytesWriter keep(int bytes) {
+        size = Objects.checkIndex(bytes, size + 1);
         return this;
     }
 

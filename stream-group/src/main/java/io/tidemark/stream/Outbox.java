@@ -1,6 +1,7 @@
 package io.tidemark.stream;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.MessageRun;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,16 @@ public interface Outbox {
             String reply,
             Bytes headers,
             Bytes payload);
+
+    /**
+     * Sends the first messages of the run to the subscribers of {@code to}: as many as need no look at each, perhaps none. The
+     * caller delivers the others one by one.
+     */
+    default void deliver(String account, String to, MessageRun run) {
+        while (hasInterest(account, to, null) && run.next()) {
+            deliver(account, to, null, run.subject().utf8(), run.reply().utf8(), run.headers(), run.payload());
+        }
+    }
 
     /** Runs what may deliver many messages: those to one place leave together. */
     default void together(Runnable deliveries) {

@@ -1,9 +1,8 @@
 package io.tidemark.gateway.route;
 
 import io.tidemark.gateway.subject.MessageTrace;
-import io.tidemark.gateway.wire.MessageRun;
-import io.tidemark.gateway.wire.WireText;
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.MessageRun;
 import java.util.Arrays;
 
 /**
@@ -88,7 +87,7 @@ final class Followers implements MessageRun {
         }
         headers = text();
         payload = Bytes.wrap(frame, at, limit - at);
-        return WireText.isAscii(subject) && WireText.isAscii(reply) && !MessageTrace.isAsked(headers);
+        return subject.isAscii() && reply.isAscii() && !MessageTrace.isAsked(headers);
     }
 
     private boolean skips(byte[] expected, int from, int size, int limit) {
@@ -153,7 +152,8 @@ final class Followers implements MessageRun {
     }
 
     /** Their headers and payloads. */
-    long takenBytes() {
+    @Override
+    public long takenBytes() {
         return bytes;
     }
 

@@ -67,6 +67,11 @@ final class Match {
         return plain.length > 0 || plainNodes.length > 0 || leafs.length > 0;
     }
 
+    /** True where nobody subscribes to it in a queue group, on another node or in another account. */
+    boolean isPlainAndHere() {
+        return queues.length == 0 && plainNodes.length == 0 && crossings.length == 0;
+    }
+
     /** True where a subscriber on any node or a stream gets it. */
     boolean isTaken() {
         return hasSubscribers() || !streams.isEmpty() || crossings.length > 0;

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.subject;
 
-import io.tidemark.gateway.wire.MessageRun;
+import io.tidemark.stream.model.MessageRun;
 
 /** A subscriber: a client's session, or something in the node itself. All of it may be called on any thread. */
 public interface Receiver {

@@ -2,6 +2,7 @@ package io.tidemark.gateway.subject;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.Outbox;
+import io.tidemark.stream.model.MessageRun;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,15 @@ public final class SubjectOutbox implements Outbox {
         boolean isTaken = router.deliver(account, to, queue, message);
         Burst.delivered(subject.length() + reply.length() + message.size());
         return isTaken;
+    }
+
+    @Override
+    public void deliver(String account, String to, MessageRun run) {
+        RouteCache cache = router.cacheHere(account);
+        if (router.match(cache, to).isPlainAndHere()) {
+            router.deliver(cache, to, run);
+            Burst.delivered((int) run.takenBytes());
+        }
     }
 
     @Override

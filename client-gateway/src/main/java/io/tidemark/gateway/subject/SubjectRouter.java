@@ -5,9 +5,9 @@ import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.AccountWays.Way;
 import io.tidemark.gateway.subject.Deliveries.Asked;
 import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.wire.MessageRun;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.MessageRun;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -439,7 +439,7 @@ public final class SubjectRouter {
         }
     }
 
-    /** Offers what another node sent for plain subscribers to the one that the subject has; where it has several, to none. */
+    /** Offers messages for plain subscribers to the one that the subject has; where it has several, to none. */
     public void deliver(RouteCache cache, String to, MessageRun run) {
         Match match = match(cache, to);
         if (match.plain.length == 1 && match.leafs.length == 0) {

@@ -30,16 +30,6 @@ public final class WireText {
         return out.toBytes();
     }
 
-    /** True where the bytes are the same in UTF-8 and on a connection, as all below 0x80 are. */
-    public static boolean isAscii(Bytes text) {
-        byte[] array = text.array();
-        int all = 0;
-        for (int at = text.offset(), end = at + text.size(); at < end; at++) {
-            all |= array[at];
-        }
-        return all >= 0;
-    }
-
     /** The text of a part of an array. */
     static String read(byte[] bytes, int from, int size) {
         String text = new String(bytes, from, size, StandardCharsets.UTF_8);

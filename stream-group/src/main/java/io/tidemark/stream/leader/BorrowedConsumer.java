@@ -11,6 +11,7 @@ import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.MessageCursor;
 import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.state.Stretch;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +97,25 @@ public final class BorrowedConsumer implements AutoCloseable {
             }
             delivered++;
             last = message.sequence();
+            deliverRun(reply, cursor, goal - delivered);
         }
+    }
+
+    /** Gives out the messages that are at hand behind the one that has just left. */
+    private void deliverRun(String reply, MessageCursor cursor, long maxMessages) {
+        Stretch following = filter.isAll() && client.takesRuns() ? cursor.following() : null;
+        Stretch stretch = following == null ? null : following.atMost(Math.min(maxMessages, lent.last() - last));
+        if (stretch == null) {
+            return;
+        }
+        DeliveryRun run = client.deliver(
+                reply, stretch, lent.consumerSequence() + delivered, lent.pending() - delivered, Long.MAX_VALUE);
+        for (int i = 0; i < run.taken(); i++) {
+            cursor.next();
+        }
+        delivered += run.taken();
+        last += run.taken();
+        bytesSinceLook += run.takenBytes();
     }
 
     private @Nullable StoredMessage next(MessageCursor cursor) {

@@ -5,6 +5,7 @@ import io.tidemark.stream.Outbox;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfig.PriorityPolicy;
 import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.state.Stretch;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -13,26 +14,18 @@ import org.jspecify.annotations.Nullable;
  * flow control. Another one is made where the consumer's or the stream's config changes.
  */
 final class ClientMessages {
-    /** Five numbers and their dots are seldom longer. */
-    private static final int NUMBERS_CHARS = 56;
-
     private final Outbox outbox;
     private final String account;
     private final String streamName;
     private final ConsumerConfig config;
-    private final String ackPrefix;
-
-    /** The last message's time, and the same between dots: the messages of a block share it. */
-    private long timeNanos;
-
-    private String time = ".0.";
+    private final AckSubjects acks;
 
     ClientMessages(Outbox outbox, String account, String streamName, ConsumerConfig config) {
         this.outbox = outbox;
         this.account = account;
         this.streamName = streamName;
         this.config = config;
-        ackPrefix = "$JS.ACK." + streamName + "." + config.name() + ".";
+        acks = new AckSubjects(streamName, config.name());
     }
 
     /**
@@ -42,20 +35,8 @@ final class ClientMessages {
      * @param left how many messages the consumer has yet to deliver
      */
     String ackReply(StoredMessage message, int count, long consumerSequence, long left) {
-        if (message.timeNanos() != timeNanos) {
-            timeNanos = message.timeNanos();
-            time = "." + timeNanos + ".";
-        }
-        return new StringBuilder(ackPrefix.length() + NUMBERS_CHARS)
-                .append(ackPrefix)
-                .append(count)
-                .append('.')
-                .append(message.sequence())
-                .append('.')
-                .append(consumerSequence)
-                .append(time)
-                .append(Math.max(0, left))
-                .toString();
+        return acks.bytes(count, message.sequence(), consumerSequence, message.timeNanos(), left)
+                .utf8();
     }
 
     /** What the delivery takes from a byte budget. */
@@ -80,6 +61,23 @@ final class ClientMessages {
     /** For a consumer without a priority policy. Returns false where nobody listens. */
     boolean deliver(String reply, StoredMessage message, String ackReply) {
         return deliver(reply, null, message, ackReply, headers(message));
+    }
+
+    /** Whether the consumer's messages go to its clients as they are stored, so that they can leave in runs. */
+    boolean takesRuns() {
+        return acks.isAscii() && !config.headersOnly() && config.priority().policy() == PriorityPolicy.NONE;
+    }
+
+    /**
+     * Delivers the first messages of the stretch for the first time, as many as the outbox passes on at once; perhaps none.
+     *
+     * @param consumerSequence of the delivery before them
+     * @param pending how many messages the consumer has yet to deliver, with them
+     */
+    DeliveryRun deliver(String to, Stretch stretch, long consumerSequence, long pending, long maxBytes) {
+        DeliveryRun run = new DeliveryRun(stretch, acks, consumerSequence, pending, maxBytes);
+        outbox.deliver(account, to, run);
+        return run;
     }
 
     private boolean deliver(String to, @Nullable String queue, StoredMessage message, String ackReply, Bytes headers) {

@@ -347,10 +347,10 @@ abstract class ConsumerService {
             return;
         }
         int budget = MAX_PER_RUN;
-        while (budget > 0 && step(view, nowNanos)) {
-            budget--;
+        for (long before = consumerSequence; budget > 0 && step(view, nowNanos); before = consumerSequence) {
+            budget -= (int) Math.max(1, consumerSequence - before);
         }
-        hasMore |= budget == 0;
+        hasMore |= budget <= 0;
     }
 
     private boolean step(RunView view, long nowNanos) {

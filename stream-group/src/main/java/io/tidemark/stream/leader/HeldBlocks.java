@@ -5,6 +5,7 @@ import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.state.StoredBlock;
+import io.tidemark.stream.state.Stretch;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -117,15 +118,25 @@ final class HeldBlocks {
         }
     }
 
-    /** A consumer has taken the message that was found last. */
-    void taken(long sequence) {
+    /** A consumer has taken so many messages of the block that was used last, up to {@code sequence}. */
+    void taken(long sequence, int count) {
         Block block = recent;
-        if (block != null
-                && block.holds(sequence)
-                && --block.takenUntilPassed == 0
-                && block.isEmptyFrom(sequence + 1)) {
-            cache.release(block.held);
+        if (block != null && block.holds(sequence)) {
+            block.takenUntilPassed -= count;
+            if (block.takenUntilPassed == 0 && block.isEmptyFrom(sequence + 1)) {
+                cache.release(block.held);
+            }
         }
+    }
+
+    /** The messages from {@code sequence} on in the block that was used last; null where that doesn't have it. */
+    @Nullable
+    Stretch atHand(long sequence) {
+        Block block = recent;
+        MessageBlock content = block != null && block.holds(sequence) && sequence >= first ? block.held.block() : null;
+        return block == null || content == null
+                ? null
+                : Stretch.from(content, (int) (sequence - block.first), block.first, block.timeNanos, block.deleted);
     }
 
     /** Null where the message isn't there (any more). */
@@ -137,7 +148,8 @@ final class HeldBlocks {
         }
         MessageBlock content = block == null ? null : block.held.block();
         if (block == null || content == null) {
-            StoredBlock stored = view.reader().blockOf(sequence);
+            boolean isNext = recent != null && recent.last + 1 == sequence;
+            StoredBlock stored = view.reader().blockOf(sequence, isNext);
             if (stored == null) {
                 first = view.reader().firstSequence();
                 return null;

@@ -4,6 +4,7 @@ import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.state.Stretch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +104,7 @@ final class MessageSource {
             if (next != null) {
                 return next;
             }
-            ahead.removeFirst(); // it went in the meantime
+            ahead.removeFirst(1); // it went in the meantime
         }
     }
 
@@ -137,15 +138,37 @@ final class MessageSource {
 
     /** Takes what {@link #peek} showed. */
     void take() {
-        long taken = ahead.first();
-        ahead.removeFirst();
-        blocks.taken(taken);
+        take(1);
+    }
+
+    /**
+     * The next messages, as far as neither they nor the number of those behind them have to be looked up: {@link #lastCounted}
+     * is what each of them may tell. Null where there is none.
+     */
+    @Nullable
+    Stretch atHand() {
+        Stretch held = ahead.isEmpty() ? null : blocks.atHand(ahead.first());
+        if (held == null) {
+            return null;
+        }
+        long counted = isCounted && !isRemovedAhead()
+                ? countedUpTo - held.firstSequence() + 1
+                : Math.min(roughLeft, atLeastPending() - MIN_ROUGH);
+        return held.atMost(Math.min(counted, ahead.firstRunLength()));
+    }
+
+    /** Takes the first messages of what {@link #atHand} showed. */
+    void take(int count) {
+        long first = ahead.first();
+        long last = first + count - 1;
+        ahead.removeFirst(count);
+        blocks.taken(last, count);
         // Once the cursor is behind it, a removal no longer shows that the count is too high.
-        isCounted &= taken == cursor || !isRemovedAhead();
-        cursor = taken + 1;
-        roughLeft--;
-        if (taken <= countedUpTo) {
-            numPending = Math.max(0, numPending - 1);
+        isCounted &= first == cursor || !isRemovedAhead();
+        cursor = last + 1;
+        roughLeft -= count;
+        if (first <= countedUpTo) {
+            numPending = Math.max(0, numPending - (Math.min(last, countedUpTo) - first + 1));
         }
     }
 
@@ -172,8 +195,11 @@ final class MessageSource {
     /** How many matching messages are left to give; where there are many, it may be a little behind. */
     long roughlyPending(RunView view) {
         // Clients stop at the message that says 0: near the end the count is exact, however the end has come near.
-        long atLeast = numPending - (blocks.removals().sequences() - knownRemovedSequences);
-        return atLeast > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
+        return atLeastPending() > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
+    }
+
+    private long atLeastPending() {
+        return numPending - (blocks.removals().sequences() - knownRemovedSequences);
     }
 
     /** How many matching messages are left to give. */

@@ -63,6 +63,13 @@ final class PullRequest {
         bytesLeft -= hasByteBudget ? bytes : 0;
     }
 
+    /** So many messages have left for it, and it still wants more. */
+    void served(int messages, long bytes) {
+        messagesLeft -= messages;
+        planned += messages;
+        bytesLeft -= hasByteBudget ? bytes : 0;
+    }
+
     /** The reserved message doesn't come. */
     void giveBack(long bytes) {
         messagesLeft++;

@@ -62,6 +62,15 @@ final class PushTarget {
         return missing <= 0 ? nowNanos : nowNanos + (long) Math.ceil(missing * NANOS_PER_SECOND / bytesPerSecond);
     }
 
+    /** How many bytes may be sent before the rate, or flow control, has a word to say. */
+    long freeBytes() {
+        if (bytesPerSecond > 0) {
+            return 0;
+        }
+        long bound = flowReply.isEmpty() ? windowBytes / 2 : windowBytes;
+        return hasFlowControl ? bound - sentBytes - reservedBytes : Long.MAX_VALUE;
+    }
+
     void reserve(long bytes) {
         reservedBytes += bytes;
         tokens -= bytesPerSecond == 0 ? 0 : bytes;

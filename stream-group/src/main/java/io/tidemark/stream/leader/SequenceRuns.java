@@ -39,12 +39,17 @@ final class SequenceRuns {
         return runs.getFirst().first;
     }
 
-    void removeFirst() {
+    /** How many are there from the first one on without a gap. */
+    long firstRunLength() {
+        return runs.getFirst().last - runs.getFirst().first + 1;
+    }
+
+    /** Removes so many, at most {@link #firstRunLength}. */
+    void removeFirst(int count) {
         Run run = runs.getFirst();
-        if (run.first == run.last) {
+        run.first += count;
+        if (run.first > run.last) {
             runs.removeFirst();
-        } else {
-            run.first++;
         }
     }
 

@@ -11,8 +11,10 @@ import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.state.ConsumerPosition;
 import io.tidemark.stream.state.ConsumerSnapshot;
+import io.tidemark.stream.state.Stretch;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer whose messages aren't acked one by one: they leave at once, and the log hears once a second how far it has got.
@@ -38,6 +40,9 @@ final class UnrecordedConsumer extends ConsumerService {
     private boolean isHurried;
 
     private Reach floor;
+
+    /** Messages may leave in runs, and no run was refused in this turn. */
+    private boolean offersRuns;
 
     /** Another node serves it for now: see {@link Loans}. */
     private boolean isLent;
@@ -116,6 +121,7 @@ final class UnrecordedConsumer extends ConsumerService {
         if (isLent) {
             hasMore = false;
         } else {
+            offersRuns = client.takesRuns() && !hasFloor && !pace.holdsBack();
             super.serve(view, nowNanos);
         }
         if (consumerSequence != before) {
@@ -163,7 +169,47 @@ final class UnrecordedConsumer extends ConsumerService {
         if (target != null && isFull() && target.flowReply.isEmpty()) {
             client.askFlowControl(target, scope.random()); // nothing more is sent before the client answers
         }
+        if (offersRuns && !scope.blocks().mayHoldDoomed()) {
+            serveRun(request, nowNanos);
+        }
         return true;
+    }
+
+    /**
+     * Gives the messages that are at hand behind the one that has just left to the same client, as long as nothing has to be
+     * decided: the message that ends a request, or is followed by a request for flow control, is left to {@link #serveOne}.
+     */
+    private void serveRun(@Nullable PullRequest request, long nowNanos) {
+        Stretch atHand = source.atHand();
+        if (atHand == null) {
+            return;
+        }
+        if (request != null && pulls.isOnlyClient(request)) {
+            long maxBytes = request.hasByteBudget ? request.bytesLeft - 1 : Long.MAX_VALUE;
+            long before = consumerSequence;
+            long bytes = sendRun(request.reply, atHand.atMost(request.messagesLeft - 1L), maxBytes);
+            request.served((int) (consumerSequence - before), bytes);
+            sent(null, deliveredStream, consumerSequence, bytes, nowNanos);
+        } else if (push != null && push.group == null) {
+            long bytes = sendRun(push.subject, atHand, push.freeBytes());
+            reserve(null, bytes);
+            sent(null, deliveredStream, consumerSequence, bytes, nowNanos);
+        }
+    }
+
+    /** Returns the bytes that have left. */
+    private long sendRun(String to, @Nullable Stretch stretch, long maxBytes) {
+        if (stretch == null) {
+            return 0;
+        }
+        DeliveryRun sent = client.deliver(to, stretch, consumerSequence, source.lastCounted(), maxBytes);
+        offersRuns = sent.taken() > 0;
+        if (offersRuns) {
+            source.take(sent.taken());
+            consumerSequence += sent.taken();
+            deliveredStream = stretch.firstSequence() + sent.taken() - 1;
+        }
+        return sent.takenBytes();
     }
 
     // ---- lending

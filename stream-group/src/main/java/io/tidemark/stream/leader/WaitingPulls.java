@@ -253,6 +253,16 @@ final class WaitingPulls {
         ending.addLast(request);
     }
 
+    /** Whether the request waits, and no other client does: then nobody can tell whether the requests take turns. */
+    boolean isOnlyClient(PullRequest request) {
+        for (PullRequest other : waiting) {
+            if (!other.reply.equals(request.reply)) {
+                return false;
+            }
+        }
+        return !request.isEnding;
+    }
+
     /** A reserved message left. */
     void handedOver(PullRequest request, long nowNanos) {
         request.outstanding--;

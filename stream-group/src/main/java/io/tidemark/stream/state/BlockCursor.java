@@ -16,6 +16,7 @@ final class BlockCursor implements MessageCursor {
     private final long to;
     private final BlockLog.Blocks blocks;
     private @Nullable BlockInfo info;
+    private @Nullable MessageBlock block;
     private MessageBlock.@Nullable Walk walk;
     private Bytes lastSubject = Bytes.EMPTY;
     private boolean lastPasses;
@@ -45,7 +46,8 @@ final class BlockCursor implements MessageCursor {
                 }
                 BlockInfo opened = blocks.info();
                 info = opened;
-                walk = log.block(reads, opened.firstSequence()).walk();
+                block = log.block(reads, opened.firstSequence());
+                walk = block.walk();
                 continue;
             }
             if (!current.next()) {
@@ -74,6 +76,15 @@ final class BlockCursor implements MessageCursor {
     @Override
     public StoredMessage message() {
         return BlockLog.message(walk, info);
+    }
+
+    @Override
+    public @Nullable Stretch following() {
+        if (info == null || block == null || walk == null || !filter.isAll()) {
+            return null;
+        }
+        Stretch rest = Stretch.from(block, walk.index() + 1, info.firstSequence(), info.timeNanos(), info.deleted());
+        return rest == null ? null : rest.atMost(to - rest.firstSequence() + 1);
     }
 
     @Override

@@ -1,12 +1,18 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.stream.model.StoredMessage;
+import org.jspecify.annotations.Nullable;
 
 /** A walk over messages, ascending. Starts before the first. One thread; close it. */
 public interface MessageCursor extends AutoCloseable {
     boolean next();
 
     StoredMessage message();
+
+    /** The messages that it goes to next, as far as they are at hand; null where none is. */
+    default @Nullable Stretch following() {
+        return null;
+    }
 
     @Override
     void close();

@@ -238,9 +238,15 @@ public final class StreamReader {
         return found != null && hidesDoomed && doomed().includes(found) ? null : found;
     }
 
-    /** The block of a message; null where the message isn't there (any more). */
-    public @Nullable StoredBlock blockOf(long sequence) {
-        BlockInfo info = blocks().holding(reads, sequence);
+    /**
+     * The block of a message; null where the message isn't there (any more).
+     *
+     * @param mayBeginThere it is likely the block's first message, by which that is found without a search
+     */
+    public @Nullable StoredBlock blockOf(long sequence, boolean mayBeginThere) {
+        BlockInfo beginning = mayBeginThere ? blocks().info(reads, sequence) : null;
+        BlockInfo info =
+                beginning != null && beginning.isAlive(sequence) ? beginning : blocks().holding(reads, sequence);
         return info == null || !info.isAlive(sequence)
                 ? null
                 : new StoredBlock(

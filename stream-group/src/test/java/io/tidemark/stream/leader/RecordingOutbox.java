@@ -2,6 +2,7 @@ package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.Outbox;
+import io.tidemark.stream.model.MessageRun;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,11 @@ final class RecordingOutbox implements Outbox {
 
     /** Subjects that have a listener on another node. */
     final Set<String> away = new HashSet<>();
+
+    /** Whether messages are taken in runs, and how many were. */
+    boolean takesRuns = true;
+
+    int inRuns;
 
     /** A message on its way to a client. */
     record Sent(String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
@@ -67,6 +73,15 @@ final class RecordingOutbox implements Outbox {
         }
         sent.add(new Sent(to, queue, subject, reply, headers.utf8(), payload.utf8()));
         return true;
+    }
+
+    @Override
+    public void deliver(String account, String to, MessageRun run) {
+        if (takesRuns) {
+            int before = sent.size();
+            Outbox.super.deliver(account, to, run);
+            inRuns += sent.size() - before;
+        }
     }
 
     @Override

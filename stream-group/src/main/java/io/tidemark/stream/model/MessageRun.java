@@ -1,4 +1,4 @@
-package io.tidemark.gateway.wire;
+package io.tidemark.stream.model;
 
 import io.tidemark.storage.Bytes;
 
@@ -19,4 +19,7 @@ public interface MessageRun {
     Bytes headers();
 
     Bytes payload();
+
+    /** The size of the messages that it has gone to. */
+    long takenBytes();
 }
