@@ -170,7 +170,6 @@ final class HostedStream {
     private void start(Group<StreamEntry, StreamReply> group) {
         StreamLeader started = new StreamLeader(number, new Log(group), ports(), runtime.seed(), nowNanos());
         leader = started;
-        started.whenReady(() -> isReady = !started.isStopped());
         if (wanted != null) {
             started.wanted(wanted);
         }
@@ -233,6 +232,7 @@ final class HostedStream {
     private void advance() {
         StreamLeader present = leader;
         long deadline = present == null ? Long.MAX_VALUE : advance(present);
+        isReady = leader != null && leader.isReady();
         deadline = Math.min(deadline, doze.after(leader == null || leader.awaitsMessages(), nowNanos()));
         if (deadline == Long.MIN_VALUE) {
             runner.execute(() -> {});

@@ -107,7 +107,8 @@ final class LeaderRequests {
                     request,
                     (leader, answer) -> leader.whenServed(
                             pull.consumer(),
-                            () -> answer.accept(leader.isStopped() ? notLeader(group) : take(leader, pull))));
+                            () -> answer.accept(leader.isStopped() ? notLeader(group) : take(leader, pull)),
+                            () -> answer.accept(notNow(logIsBehind(pull.stream())))));
         }
         if (request instanceof StreamRequest.Borrow borrow) {
             return lend(hosted, group, borrow);
@@ -263,13 +264,15 @@ final class LeaderRequests {
             if (leader == null) {
                 response.complete(notLeader(group));
             } else {
-                leader.whenReady(() -> {
-                    if (leader.isStopped()) {
-                        response.complete(notLeader(group));
-                    } else {
-                        serve.accept(leader, response::complete);
-                    }
-                });
+                leader.whenReady(
+                        () -> {
+                            if (leader.isStopped()) {
+                                response.complete(notLeader(group));
+                            } else {
+                                serve.accept(leader, response::complete);
+                            }
+                        },
+                        () -> response.completeExceptionally(logIsBehind(request.stream())));
             }
         });
         return response;
@@ -300,7 +303,8 @@ final class LeaderRequests {
     /** Completes once the stream's log holds what the meta group wanted at that revision. */
     CompletableFuture<StreamLeader> applied(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, long revision) {
-        return reached(hosted, group, stream, (leader, then) -> leader.whenApplied(revision, then));
+        return reached(
+                hosted, group, stream, (leader, then, turnedAway) -> leader.whenApplied(revision, then, turnedAway));
     }
 
     /** As {@link #applied}; also waits a moment for a removal in steps, which the stream's counts follow. */
@@ -310,15 +314,17 @@ final class LeaderRequests {
                 hosted,
                 group,
                 stream,
-                (leader, then) -> leader.whenApplied(revision, () -> leader.whenCounted(now(), then)));
+                (leader, then, turnedAway) ->
+                        leader.whenApplied(revision, () -> leader.whenCounted(now(), then), turnedAway));
+    }
+
+    private interface Wait {
+        void begin(StreamLeader leader, Runnable then, Runnable turnedAway);
     }
 
     /** Completes once the leader has recorded the acks that it holds, and the wait is over. */
     private CompletableFuture<StreamLeader> reached(
-            HostedGroup hosted,
-            Group<StreamEntry, StreamReply> group,
-            int stream,
-            BiConsumer<StreamLeader, Runnable> wait) {
+            HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, Wait wait) {
         CompletableFuture<StreamLeader> reached = new CompletableFuture<>();
         hosted.withLeader(stream, leader -> {
             if (leader == null) {
@@ -327,13 +333,16 @@ final class LeaderRequests {
             }
             leader.recordHeld(
                     now(),
-                    () -> wait.accept(leader, () -> {
-                        if (leader.isStopped()) {
-                            reached.completeExceptionally(refusal(group));
-                        } else {
-                            reached.complete(leader);
-                        }
-                    }));
+                    () -> wait.begin(
+                            leader,
+                            () -> {
+                                if (leader.isStopped()) {
+                                    reached.completeExceptionally(refusal(group));
+                                } else {
+                                    reached.complete(leader);
+                                }
+                            },
+                            () -> reached.completeExceptionally(logIsBehind(stream))));
         });
         return reached;
     }
@@ -416,6 +425,11 @@ final class LeaderRequests {
 
     private static UnavailableException refusal(Group<StreamEntry, StreamReply> group) {
         return new UnavailableException(Reason.NOT_LEADER, "not the leader", leaderOf(group));
+    }
+
+    /** Nothing was done: who asks may offer the request again, to the same leader, until its deadline. */
+    private static UnavailableException logIsBehind(int stream) {
+        return new UnavailableException(Reason.OVERLOADED, "the log of stream " + stream + " lacks what is wanted");
     }
 
     private static @Nullable PeerId leaderOf(Group<StreamEntry, StreamReply> group) {

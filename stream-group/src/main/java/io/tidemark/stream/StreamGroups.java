@@ -202,7 +202,7 @@ public final class StreamGroups implements LocalStreams {
 
     /**
      * Completes once the log of the stream, which this node leads, holds what the meta group wanted at that revision; fails
-     * where this node doesn't lead it (any more).
+     * where this node doesn't lead it (any more), and after some seconds.
      */
     public CompletableFuture<?> whenApplied(int stream, long revision) {
         HostedGroup hosted = byStream.get(stream);

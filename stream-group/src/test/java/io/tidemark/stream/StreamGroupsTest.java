@@ -341,6 +341,16 @@ final class StreamGroupsTest {
     private record OriginRead(MessageSelector selector, CompletableFuture<OriginStreams.Page> page) {}
 
     @Test
+    void anInfoForWhichThereIsNoRoomToWaitMayBeAskedAgain() throws Exception {
+        StreamRequest early = new StreamRequest.DescribeStream(STREAM, 6, false, null, 0);
+        for (int i = 0; i < 10_000; i++) {
+            groups.handle(early);
+        }
+
+        assertThat(((StreamResponse.NotNow) ask(early)).reason()).isEqualTo(Reason.OVERLOADED);
+    }
+
+    @Test
     void aPullThatWaitsHearsThatItsStreamWasDeleted() throws Exception {
         ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));
         ask(new StreamRequest.Pull(

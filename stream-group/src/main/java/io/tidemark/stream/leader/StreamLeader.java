@@ -56,7 +56,7 @@ public final class StreamLeader {
     private final FinishedJobs finishedJobs;
     private final Republisher republisher;
     /** What came before the consumers were known here, in order. */
-    private final List<Runnable> readyWaits = new ArrayList<>();
+    private final LogWaits readyWaits = new LogWaits();
 
     private final HeldBlocks blocks;
 
@@ -136,28 +136,36 @@ public final class StreamLeader {
         wanted.want(newWanted);
     }
 
-    /** Runs {@code then} once the log holds the wanted state of at least that revision; at once where it does. */
-    public void whenApplied(long revision, Runnable then) {
-        wanted.whenReached(revision, then);
+    /**
+     * Runs {@code then} once the log holds the wanted state of at least that revision, or this has stopped; at once where it is so.
+     *
+     * @param turnedAway run in its place where too many wait, or the wait takes too long; so in all waits for the log
+     */
+    public void whenApplied(long revision, Runnable then, Runnable turnedAway) {
+        wanted.whenReached(revision, then, turnedAway);
+    }
+
+    /** Whether the consumers are known here. */
+    public boolean isReady() {
+        return scope != null;
     }
 
     /** Runs {@code then} once the consumers are known here, or this has stopped; at once where it is so. */
-    public void whenReady(Runnable then) {
-        if (scope != null || isStopped) {
+    public void whenReady(Runnable then, Runnable turnedAway) {
+        if (isReady() || isStopped) {
             then.run();
         } else {
-            readyWaits.add(then);
+            readyWaits.add(0, ports.nowNanos().getAsLong(), then, turnedAway);
         }
     }
 
     /** Runs {@code then} once a consumer that is wanted is served, or this has stopped; at once for any other. */
-    public void whenServed(String consumer, Runnable then) {
+    public void whenServed(String consumer, Runnable then, Runnable turnedAway) {
         WantedStream target = wanted.wanted();
         if (target != null
-                && !isStopped
                 && consumers.named(consumer) == null
                 && target.consumers().containsKey(consumer)) {
-            wanted.whenReached(target.metaRevision(), then);
+            wanted.whenReached(target.metaRevision(), then, turnedAway);
         } else {
             then.run();
         }
@@ -197,14 +205,8 @@ public final class StreamLeader {
             for (ConsumerSnapshot snapshot : new ConsumerReader(view.view(), stream).all()) {
                 openConsumer(snapshot, view, nowNanos);
             }
-            runAll(readyWaits);
+            readyWaits.releaseAll();
         }
-    }
-
-    private static void runAll(List<Runnable> waits) {
-        List<Runnable> all = List.copyOf(waits);
-        waits.clear();
-        all.forEach(Runnable::run);
     }
 
     private void openConsumer(ConsumerSnapshot snapshot, RunView view, long nowNanos) {
@@ -539,6 +541,7 @@ public final class StreamLeader {
         }
         feeds.advance(nowNanos);
         wanted.advance(nowNanos);
+        readyWaits.advance(nowNanos);
         expectedRunNanos = nextDeadlineNanos();
     }
 
@@ -583,6 +586,7 @@ public final class StreamLeader {
             return Long.MIN_VALUE;
         }
         long deadline = Math.min(retention.nextDeadlineNanos(scope != null), wanted.nextDeadlineNanos());
+        deadline = Math.min(deadline, readyWaits.nextDeadlineNanos());
         if (canServe) {
             deadline = Math.min(deadline, nextServeNanos);
         }
@@ -615,7 +619,7 @@ public final class StreamLeader {
         consumers.all().forEach(service -> service.stop(status));
         wanted.stop();
         republisher.stop();
-        runAll(readyWaits);
+        readyWaits.releaseAll();
         progress.stop();
         loans.stop(ports.nowNanos().getAsLong());
         awaited.stop();

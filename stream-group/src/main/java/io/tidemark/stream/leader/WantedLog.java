@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,7 @@ final class WantedLog {
     private final LeaderLog log;
     private final LongSupplier nowNanos;
     private final Steps steps;
-    private final List<RevisionWait> waits = new ArrayList<>();
+    private final LogWaits waits = new LogWaits();
 
     private @Nullable WantedStream wanted;
     private long reachedRevision;
@@ -54,8 +53,6 @@ final class WantedLog {
 
     /** So many consumers the log holds as long as its consumers have that revision. */
     private record Count(long revision, int consumers) {}
-
-    private record RevisionWait(long revision, Runnable then) {}
 
     /** What the leader does on the way. */
     interface Steps {
@@ -91,10 +88,11 @@ final class WantedLog {
         if (nextAtNanos <= now) {
             reconcile();
         }
+        waits.advance(now);
     }
 
     long nextDeadlineNanos() {
-        return nextAtNanos;
+        return Math.min(nextAtNanos, waits.nextDeadlineNanos());
     }
 
     /** Any thread. */
@@ -204,24 +202,20 @@ final class WantedLog {
                 new ConsumerReader(view.view(), stream).revision(),
                 target.consumers().size());
         steps.reached(target, view);
-        Predicate<RevisionWait> isReached = wait -> wait.revision() <= reachedRevision;
-        List<RevisionWait> reached = waits.stream().filter(isReached).toList();
-        waits.removeIf(isReached);
-        reached.forEach(wait -> wait.then().run());
+        waits.release(reachedRevision);
     }
 
-    /** Runs {@code then} once the log holds the wanted state of at least that revision; at once where it does. */
-    void whenReached(long revision, Runnable then) {
-        if (revision <= reachedRevision) {
+    /** Runs {@code then} once the log holds the wanted state of at least that revision, or this has stopped. */
+    void whenReached(long revision, Runnable then, Runnable turnedAway) {
+        if (revision <= reachedRevision || isStopped) {
             then.run();
         } else {
-            waits.add(new RevisionWait(revision, then));
+            waits.add(revision, nowNanos.getAsLong(), then, turnedAway);
         }
     }
 
     void stop() {
         isStopped = true;
-        waits.forEach(wait -> wait.then().run());
-        waits.clear();
+        waits.releaseAll();
     }
 }

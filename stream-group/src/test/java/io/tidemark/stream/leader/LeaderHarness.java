@@ -8,7 +8,9 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.local.LocalGroup;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.View;
+import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
@@ -30,6 +32,7 @@ import io.tidemark.stream.model.WantedConsumers;
 import io.tidemark.stream.state.ConsumerReader;
 import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
+import io.tidemark.stream.state.StreamTables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +99,18 @@ final class LeaderHarness {
         group.close();
         group = startGroup();
         want();
+        settle();
+    }
+
+    /** Stops the stream: the subjects' index is lost, and a delete finds that out. */
+    void failAnEntry() {
+        publish("s.a");
+        GroupStore content = store.open(group.id().toString());
+        WriteBatch batch = content.batch();
+        batch.deleteRange(StreamTables.SUBJECTS, Bytes.EMPTY, null);
+        content.write(batch);
+        restart();
+        operate(new FrameOperation.Delete(1, FrameOperation.Erase.UNLINK));
         settle();
     }
 

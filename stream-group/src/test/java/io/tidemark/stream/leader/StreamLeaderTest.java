@@ -32,7 +32,7 @@ final class StreamLeaderTest {
         young.run();
 
         for (String name : List.of("coming", "unknown")) {
-            young.leader().whenServed(name, () -> served.add(name));
+            young.leader().whenServed(name, () -> served.add(name), () -> served.add("turned away"));
         }
         assertThat(served).containsExactly("unknown");
         young.settle();
