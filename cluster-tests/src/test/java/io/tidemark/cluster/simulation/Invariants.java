@@ -415,13 +415,15 @@ final class Invariants implements RaftObserver {
     /** True where the consumer has got all there is, and everything is settled. */
     boolean isServed(GroupStore store, String consumerId) {
         ConsumerSnapshot consumer = new ConsumerReader(store, StreamReplica.STREAM).find(consumerId);
-        return consumer != null
-                && consumer.pending().isEmpty()
-                && new StreamReader(store, StreamReplica.STREAM)
-                                .nextSequence(
-                                        SubjectFilter.of(consumer.config().filterSubjects()),
-                                        consumer.position().deliveredStream() + 1)
-                        == 0;
+        if (consumer == null || !consumer.pending().isEmpty()) {
+            return false;
+        }
+        try (MessageCursor left = new StreamReader(store, StreamReplica.STREAM)
+                .scan(
+                        SubjectFilter.of(consumer.config().filterSubjects()),
+                        consumer.position().deliveredStream() + 1)) {
+            return !left.next();
+        }
     }
 
     /** Where the consumer is. */

@@ -37,28 +37,39 @@ final class BlockCursor implements MessageCursor {
 
     @Override
     public boolean next() {
-        while (true) {
-            MessageBlock.Walk current = walk;
-            BlockInfo of = info;
-            if (current == null || of == null) {
-                if (!blocks.next() || blocks.info().firstSequence() > to) {
-                    return false;
-                }
-                BlockInfo opened = blocks.info();
-                info = opened;
-                block = log.block(reads, opened.firstSequence());
-                walk = block.walk();
-                continue;
+        while (!nextInBlock()) {
+            if (nextBlock() == null) {
+                return false;
             }
-            if (!current.next()) {
-                walk = null;
-                continue;
-            }
+        }
+        return true;
+    }
+
+    /** As {@link #next}, but ends with the open block. */
+    boolean nextInBlock() {
+        MessageBlock.Walk current = walk;
+        BlockInfo of = info;
+        while (current != null && of != null && current.next()) {
             long sequence = of.firstSequence() + current.index();
             if (sequence >= from && sequence <= to && of.isAlive(sequence) && passes(current)) {
                 return true;
             }
         }
+        walk = null;
+        return false;
+    }
+
+    /** Opens the next block; null where there is none. */
+    @Nullable
+    BlockInfo nextBlock() {
+        if (!blocks.next() || blocks.info().firstSequence() > to) {
+            return null;
+        }
+        BlockInfo opened = blocks.info();
+        info = opened;
+        block = log.block(reads, opened.firstSequence());
+        walk = block.walk();
+        return opened;
     }
 
     private boolean passes(MessageBlock.Walk current) {

@@ -1,6 +1,7 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.storage.Reads;
+import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.SubjectFilter;
 
 /**
@@ -28,6 +29,9 @@ final class NearMessages {
     /** Where so many of the near ones pass, the next ones are soon found, too. */
     private static final int DENSE = 8;
 
+    /** Asking a subject for its next message may cost as much as a walk over so many. */
+    private static final int SUBJECTS_PER_QUESTION = 4;
+
     private final Reads reads;
     private final int stream;
     private final BlockLog blocks;
@@ -44,22 +48,31 @@ final class NearMessages {
 
     /** Whether counting from a sequence to the stream's end costs less by reading than by a walk over the subjects. */
     boolean areSoonerCounted(long from) {
-        return walksMoreThan(subjectsLikeReading(from));
+        return isWorthReading(subjectsLikeReading(from));
     }
 
     /** The same for finding the next ones, which may end long before the stream does. */
     boolean areSoonerFound(long from) {
         long subjects = subjectsLikeReading(from);
         if (subjects <= NEAR) {
-            return walksMoreThan(subjects);
+            return isWorthReading(subjects);
         }
-        return walksMoreThan(NEAR) && (areDense(Math.max(from, totals.firstSequence)) || walksMoreThan(subjects));
+        return isWorthReading(NEAR) && (areDense(Math.max(from, totals.firstSequence)) || isWorthReading(subjects));
     }
 
     /** How many subjects are walked in the time that reading all from a sequence on takes. */
     private long subjectsLikeReading(long from) {
         double messages = Math.max(0, totals.lastSequence - Math.max(from, totals.firstSequence) + 1);
-        return Math.max(FEW_SUBJECTS, (long) (messages * (1 + meanBytes() / SMALL_BYTES) / MESSAGES_PER_SUBJECT));
+        return Math.max(FEW_SUBJECTS, subjectsLike(messages));
+    }
+
+    private long subjectsLike(double messages) {
+        return (long) (messages * (1 + meanBytes() / SMALL_BYTES) / MESSAGES_PER_SUBJECT);
+    }
+
+    /** What passes from a sequence on. Close it. */
+    MessageCursor from(long sequence) {
+        return totals.awaitsRepair() ? new BlockCursor(reads, blocks, filter, sequence) : new Leaping(sequence);
     }
 
     private boolean areDense(long from) {
@@ -79,7 +92,7 @@ final class NearMessages {
 
     /** The last sequence that passes, where it is close before {@code upTo} and the subjects are many; else 0. */
     long last(long upTo) {
-        if (meanBytes() >= MAX_NEAR_BYTES || !walksMoreThan(FEW_SUBJECTS)) {
+        if (meanBytes() >= MAX_NEAR_BYTES || !isWorthReading(FEW_SUBJECTS)) {
             return 0;
         }
         long last = 0;
@@ -97,14 +110,64 @@ final class NearMessages {
         return totals.bytes / Math.max(1, totals.messages);
     }
 
-    private boolean walksMoreThan(long subjects) {
-        return filter.hasWildcard()
-                && totals.subjects > Math.max(NEAR, subjects)
+    /** Whether reading that costs as much as a walk over so many subjects may take the place of the filter's own walk. */
+    private boolean isWorthReading(long subjects) {
+        return totals.subjects > NEAR
                 && !totals.mayOverlap()
-                && SubjectIndex.walksMoreThan(reads, stream, filter, subjects);
+                && SubjectIndex.walksMoreThan(reads, stream, totals, filter, subjects);
     }
 
     private MessageCursor between(long from, long to) {
         return new BlockCursor(reads, blocks, filter, Math.max(from, totals.firstSequence), to);
+    }
+
+    /** Reads blocks. Once those in which nothing passes have cost as much as the index would, that says where to go on. */
+    private final class Leaping implements MessageCursor {
+        private BlockCursor reading;
+
+        Leaping(long from) {
+            reading = new BlockCursor(reads, blocks, filter, from);
+        }
+
+        @Override
+        public boolean next() {
+            long subjectsInVain = 0;
+            long affordable = NEAR;
+            long passed = 0;
+            while (!reading.nextInBlock()) {
+                if (subjectsInVain >= affordable * SUBJECTS_PER_QUESTION) {
+                    if (isWorthReading(affordable)) {
+                        affordable *= 2;
+                    } else {
+                        return leapBehind(passed);
+                    }
+                }
+                BlockInfo block = reading.nextBlock();
+                if (block == null) {
+                    return false;
+                }
+                subjectsInVain += FEW_SUBJECTS + subjectsLike(block.count());
+                passed = block.lastSequence();
+            }
+            return true;
+        }
+
+        private boolean leapBehind(long passed) {
+            long next = Math.max(passed + 1, PositionScan.nextByIndex(reads, stream, blocks, filter, passed + 1));
+            BlockCursor left = reading;
+            reading = new BlockCursor(reads, blocks, filter, next);
+            left.close();
+            return reading.next();
+        }
+
+        @Override
+        public StoredMessage message() {
+            return reading.message();
+        }
+
+        @Override
+        public void close() {
+            reading.close();
+        }
     }
 }

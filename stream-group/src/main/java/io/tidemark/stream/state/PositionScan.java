@@ -61,6 +61,14 @@ final class PositionScan {
         }
     }
 
+    /** The first one from a sequence on, by the index alone; the stream's last sequence where there is none. */
+    static long nextByIndex(Reads reads, int stream, BlockLog blocks, SubjectFilter filter, long from) {
+        PositionScan scan = new PositionScan(reads, stream, blocks, (first, last) -> {});
+        try (SubjectMatches matches = scan.subjects(filter)) {
+            return scan.findByIndex(matches, from, blocks.totals().lastSequence, 1);
+        }
+    }
+
     private SubjectMatches subjects(SubjectFilter filter) {
         return new SubjectMatches(reads, stream, blocks.totals(), filter, Bytes.EMPTY);
     }

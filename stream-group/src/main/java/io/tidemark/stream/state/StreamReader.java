@@ -291,8 +291,9 @@ public final class StreamReader {
         if (isEverything(filter)) {
             return new BlockCursor(reads, blocks(), SubjectFilter.ALL, fromSequence);
         }
-        if (near(filter).areSoonerFound(fromSequence)) {
-            return new BlockCursor(reads, blocks(), filter, fromSequence);
+        NearMessages near = near(filter);
+        if (near.areSoonerFound(fromSequence)) {
+            return near.from(fromSequence);
         }
         Totals totals = totals();
         Map<Bytes, SubjectSummary> subjects = new TreeMap<>();
@@ -301,19 +302,12 @@ public final class StreamReader {
                 if (matches.last().sequence() >= fromSequence) {
                     subjects.put(matches.subject(), matches.bounds());
                     if (subjects.size() > MAX_MERGED_SUBJECTS) {
-                        return new BlockCursor(reads, blocks(), filter, fromSequence);
+                        return near.from(fromSequence);
                     }
                 }
             }
         }
         return new SubjectsCursor(reads, stream, totals, blocks(), subjects, fromSequence);
-    }
-
-    /** The first matching sequence at or after {@code fromSequence}; 0 where there is none. */
-    public long nextSequence(SubjectFilter filter, long fromSequence) {
-        try (MessageCursor messages = scan(filter, fromSequence)) {
-            return messages.next() ? messages.message().sequence() : 0;
-        }
     }
 
     /** The last matching sequence at or before {@code upToSequence}; 0 where there is none. */
@@ -407,9 +401,7 @@ public final class StreamReader {
 
     /** Whether finding the subjects that pass means looking at more than so many. */
     boolean walksMoreThan(SubjectFilter filter, int subjects) {
-        return totals().subjects > subjects
-                && (filter.isAll() || filter.hasWildcard())
-                && SubjectIndex.walksMoreThan(reads, stream, filter, subjects);
+        return SubjectIndex.walksMoreThan(reads, stream, totals(), filter, subjects);
     }
 
     private NearMessages near(SubjectFilter filter) {

@@ -422,8 +422,11 @@ final class SubjectIndex {
         return places;
     }
 
-    /** Whether finding the subjects that pass a filter with wildcards means looking at more than so many. */
-    static boolean walksMoreThan(Reads reads, int stream, SubjectFilter filter, long subjects) {
+    /** Whether finding the subjects that pass a filter means a walk over more than so many. Apply decides by it. */
+    static boolean walksMoreThan(Reads reads, int stream, Totals totals, SubjectFilter filter, long subjects) {
+        if (totals.subjects <= subjects || !(filter.isAll() || filter.hasWildcard())) {
+            return false;
+        }
         Bytes low = summaryKey(stream, Bytes.utf8(SubjectMatches.commonPrefix(filter)));
         long seen = 0;
         try (Cursor rows = reads.scan(SUBJECTS, low, low.prefixEnd())) {

@@ -1,5 +1,6 @@
 package io.tidemark.stream.state;
 
+import static io.tidemark.stream.state.StreamHarness.nextSequence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
@@ -13,9 +14,11 @@ import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.SubjectFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,14 +106,42 @@ final class BoundedWorkTest {
         SubjectFilter odd = SubjectFilter.of("a.1.*");
         stream.rows.take();
 
-        assertThat(reader.nextSequence(odd, MANY - 1)).isEqualTo(MANY);
-        assertThat(reader.nextSequence(odd, MANY + 1)).isZero();
-        assertThat(reader.nextSequence(odd, MANY / 2 + 1)).isEqualTo(MANY / 2 + 2);
-        assertThat(reader.nextSequence(SubjectFilter.of("a.*.none"), MANY - 2000))
+        assertThat(nextSequence(reader, odd, MANY - 1)).isEqualTo(MANY);
+        assertThat(nextSequence(reader, odd, MANY + 1)).isZero();
+        assertThat(nextSequence(reader, odd, MANY / 2 + 1)).isEqualTo(MANY / 2 + 2);
+        assertThat(nextSequence(reader, SubjectFilter.of("a.*.none"), MANY - 2000))
                 .isZero();
         assertThat(reader.count(odd, MANY - 1999)).isEqualTo(1000);
 
         assertThat(stream.rows.take()).isBetween(1L, 1000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 300})
+    void aWildcardThatBeginsInABurstDoesNotReadAllUpToItsNextMessage(int inNextBurst) {
+        configure("").accept(this);
+        stream.publish(300, i -> "a.1.first" + i);
+        for (int i = 0; i < ROUNDS; i++) {
+            publish("b", "");
+        }
+        stream.publish(inNextBurst, i -> "a.1.next" + i);
+        publish("a.2.other", "");
+        List<Long> found = new ArrayList<>();
+        stream.rows.take();
+
+        try (MessageCursor messages =
+                new StreamReader(stream.counted(), StreamHarness.STREAM).scan(SubjectFilter.of("a.1.*"), 291)) {
+            while (messages.next()) {
+                found.add(messages.message().sequence());
+            }
+        }
+
+        LongStream next = LongStream.rangeClosed(1, inNextBurst).map(i -> 300 + ROUNDS + i);
+        assertThat(found)
+                .isEqualTo(LongStream.concat(LongStream.rangeClosed(291, 300), next)
+                        .boxed()
+                        .toList());
+        assertThat(stream.rows.take()).isLessThan(ROUNDS);
     }
 
     @Test

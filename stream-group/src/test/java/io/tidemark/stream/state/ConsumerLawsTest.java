@@ -1,5 +1,6 @@
 package io.tidemark.stream.state;
 
+import static io.tidemark.stream.state.StreamHarness.nextSequence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.raft.Position;
@@ -258,7 +259,7 @@ final class ConsumerLawsTest {
                     SubjectFilter filter = consumer == null
                             ? SubjectFilter.ALL
                             : SubjectFilter.of(consumer.config().filterSubjects());
-                    long next = stream.reader().nextSequence(filter, delivered + 1);
+                    long next = nextSequence(stream.reader(), filter, delivered + 1);
                     delivered = next == 0 || random.nextInt(10) == 0 ? random.nextInt(40) : next;
                     deliveries.add(new Delivery(delivered, ++sequence, 1));
                 }

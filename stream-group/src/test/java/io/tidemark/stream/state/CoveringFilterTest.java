@@ -1,5 +1,6 @@
 package io.tidemark.stream.state;
 
+import static io.tidemark.stream.state.StreamHarness.nextSequence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
@@ -45,13 +46,13 @@ final class CoveringFilterTest {
         stream.rows.take();
 
         assertThat(reader.lastSequence(quarter, Long.MAX_VALUE - 1)).isEqualTo(1997);
-        assertThat(reader.nextSequence(quarter, 1002)).isEqualTo(1005);
+        assertThat(nextSequence(reader, quarter, 1002)).isEqualTo(1005);
         assertThat(reader.count(quarter, 1989)).isEqualTo(3);
         assertThat(stream.rows.take()).isLessThan(300);
 
         assertThat(reader.lastSequence(SubjectFilter.of("a.rare.*"), 2000)).isEqualTo(1);
         assertThat(stream.rows.take()).isLessThan(20);
-        assertThat(reader.nextSequence(quarter, 1998)).isZero();
+        assertThat(nextSequence(reader, quarter, 1998)).isZero();
         assertThat(reader.count(quarter, 2001)).isZero();
     }
 
@@ -63,7 +64,7 @@ final class CoveringFilterTest {
         publish("a.1");
 
         assertThat(stream.reader().count(COVERING, 1)).isEqualTo(1);
-        assertThat(stream.reader().nextSequence(COVERING, 1)).isEqualTo(2);
+        assertThat(nextSequence(stream.reader(), COVERING, 1)).isEqualTo(2);
     }
 
     @Test
@@ -73,7 +74,7 @@ final class CoveringFilterTest {
         publish("a.1");
 
         assertThat(stream.reader().count(COVERING, 1)).isEqualTo(1);
-        assertThat(stream.reader().nextSequence(COVERING, 1)).isEqualTo(2);
+        assertThat(nextSequence(stream.reader(), COVERING, 1)).isEqualTo(2);
     }
 
     @Test
@@ -87,7 +88,7 @@ final class CoveringFilterTest {
         publish("a.2");
 
         assertThat(stream.reader().count(COVERING, 1)).isEqualTo(1);
-        assertThat(stream.reader().nextSequence(COVERING, 1)).isEqualTo(2);
+        assertThat(nextSequence(stream.reader(), COVERING, 1)).isEqualTo(2);
     }
 
     private void configure(String subjects) {

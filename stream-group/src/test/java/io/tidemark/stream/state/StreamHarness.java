@@ -154,6 +154,13 @@ final class StreamHarness {
                 Configs.parse(Stream.concat(Stream.of("S"), Stream.of(options)).toList())));
     }
 
+    /** The first sequence that a scan finds; 0 where there is none. */
+    static long nextSequence(StreamReader reader, SubjectFilter filter, long from) {
+        try (MessageCursor messages = reader.scan(filter, from)) {
+            return messages.next() ? messages.message().sequence() : 0;
+        }
+    }
+
     /** The sequences that a client can read. */
     List<Long> visible() {
         List<Long> sequences = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.tidemark.stream.state;
 
+import static io.tidemark.stream.state.StreamHarness.nextSequence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.raft.Position;
@@ -370,7 +371,7 @@ final class StreamModelTest {
                                     + each.payload)
                             .toList());
             assertThat(reader.count(filter, from)).isEqualTo(behind.size());
-            assertThat(reader.nextSequence(filter, from)).isEqualTo(behind.isEmpty() ? 0 : behind.get(0).sequence);
+            assertThat(nextSequence(reader, filter, from)).isEqualTo(behind.isEmpty() ? 0 : behind.get(0).sequence);
             assertThat(reader.lastSequence(filter, from))
                     .isEqualTo(matching.stream()
                             .mapToLong(NaiveMessage::sequence)
