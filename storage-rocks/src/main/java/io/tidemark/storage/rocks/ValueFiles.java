@@ -51,9 +51,19 @@ final class ValueFiles {
         }
 
         /** What is moved is written before its old files go, so it may take half of the disk's room. */
+        long fittingFiles() {
+            return freeBytes / 2 / FILE_BYTES;
+        }
+
         double shareToEmpty() {
-            long fitting = freeBytes / 2 / FILE_BYTES;
-            return isWasteful() ? Math.min(OLDEST, (double) fitting / files) : NONE;
+            return isWasteful() && fittingFiles() > 0
+                    ? Math.min(Math.max(OLDEST, shareOf(1)), shareOf(fittingFiles()))
+                    : NONE;
+        }
+
+        /** RocksDB rounds down to whole files: half of one more keeps that from being one less. */
+        private double shareOf(long oldest) {
+            return Math.min(ALL, (oldest + 0.5) / files);
         }
 
         /** Whether writing all anew frees more than it writes, and the disk has room for it. */
@@ -81,29 +91,29 @@ final class ValueFiles {
 
     /** Begins or ends the emptying of old files. Returns whether it goes on: then it does so without a pause until the next call. */
     boolean review() throws RocksDBException {
-        empty(census().shareToEmpty());
+        empty(census().shareToEmpty(), AT_ONCE);
         return emptied != NONE;
     }
 
     /** Writes all values that live to new files, and waits for that. */
     void rewrite(CompactRangeOptions whole) throws RocksDBException {
         try {
-            empty(ALL);
+            empty(ALL, ONLY_IF_DEAD);
             database.rocks().compactRange(database.family(table), null, null, whole);
         } finally {
-            empty(NONE);
+            empty(NONE, AT_ONCE);
         }
     }
 
-    private void empty(double share) throws RocksDBException {
-        if (share != emptied) {
+    private void empty(double share, double threshold) throws RocksDBException {
+        if (share != emptied || threshold == ONLY_IF_DEAD) {
             emptied = Double.NaN; // RocksDB may take the option and fail to write it down: then it is set again
             database.rocks()
                     .setOptions(
                             database.family(table),
                             MutableColumnFamilyOptions.builder()
                                     .setBlobGarbageCollectionAgeCutoff(share)
-                                    .setBlobGarbageCollectionForceThreshold(share == ALL ? ONLY_IF_DEAD : AT_ONCE)
+                                    .setBlobGarbageCollectionForceThreshold(threshold)
                                     .build());
             emptied = share;
         }

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
@@ -59,23 +61,16 @@ class ValueFilesTest {
         assertThat(names()).hasSize(FLUSHES).containsAll(first);
     }
 
-    @Test
-    void filesThatFewValuesKeepAreEmptiedAlsoWhereNothingIsWritten() throws RocksDBException {
-        for (int key = 0; key < FLUSHES; key++) {
-            write(key, MEGABYTE);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, FLUSHES})
+    void filesThatFewValuesKeepAreEmptiedAlsoWhereNothingIsWritten(int count) throws RocksDBException {
+        for (int key = 0; key < count; key++) {
+            write(key, FLUSHES * MEGABYTE / count);
         }
-        try (NativeBatch batch = new NativeBatch(database, PASSING, 0)) {
-            batch.deleteRange(LARGE, Bytes.EMPTY, null);
-            batch.write();
-        }
-        compact();
+        deletePassing();
         assertThat(files.census().garbageBytes()).isGreaterThan((long) FLUSHES * MEGABYTE);
 
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (files.review()) {
-            assertThat(System.nanoTime()).as("%s", files.census()).isLessThan(deadline);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        await(() -> !files.review());
 
         assertThat(files.census().garbageBytes()).isLessThan(17L * MEGABYTE);
         assertThat(database.get(LARGE, database.latest(), RangeKeys.key(KEPT, key(0))))
@@ -106,9 +101,36 @@ class ValueFilesTest {
         long alive = 100L << 30;
 
         assertThat(new Census(2000, alive, alive / 3, alive).shareToEmpty()).isEqualTo(0.05);
-        assertThat(new Census(2000, alive, alive / 3, 20 * ValueFiles.FILE_BYTES).shareToEmpty())
-                .isEqualTo(0.005);
+        assertThat(filesToEmpty(new Census(2000, alive, alive / 3, 20 * ValueFiles.FILE_BYTES)))
+                .isEqualTo(10);
+        assertThat(filesToEmpty(new Census(49, alive, alive / 3, 2 * ValueFiles.FILE_BYTES)))
+                .isOne();
         assertThat(new Census(2000, alive, alive / 3, 0).shareToEmpty()).isZero();
+    }
+
+    /** As RocksDB counts them. */
+    private static long filesToEmpty(Census census) {
+        return (long) (census.shareToEmpty() * census.files());
+    }
+
+    private void await(Condition condition) throws RocksDBException {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!condition.holds()) {
+            assertThat(System.nanoTime()).as("%s", files.census()).isLessThan(deadline);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    private interface Condition {
+        boolean holds() throws RocksDBException;
+    }
+
+    private void deletePassing() throws RocksDBException {
+        try (NativeBatch batch = new NativeBatch(database, PASSING, 0)) {
+            batch.deleteRange(LARGE, Bytes.EMPTY, null);
+            batch.write();
+        }
+        compact();
     }
 
     /** One file, with a value of each range. */
