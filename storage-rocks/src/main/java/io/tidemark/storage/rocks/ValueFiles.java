@@ -5,6 +5,8 @@ import java.io.File;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of one table's large values, and whether compactions move what lives in them. Values that were written at the same
@@ -14,6 +16,8 @@ import org.rocksdb.RocksDBException;
  * keeps the database from being closed.
  */
 final class ValueFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(ValueFiles.class);
+
     static final long FILE_BYTES = 64L << 20;
 
     /** RocksDB's age cutoff, with which a database opens: the share of the files, oldest first, that a compaction empties. */
@@ -35,6 +39,7 @@ final class ValueFiles {
     private final Database database;
     private final Table table;
     private double emptied = NONE;
+    private boolean lackedRoom;
 
     ValueFiles(Database database, Table table) {
         this.database = database;
@@ -51,12 +56,17 @@ final class ValueFiles {
         }
 
         /** What is moved is written before its old files go, so it may take half of the disk's room. */
-        long fittingFiles() {
+        private long fittingFiles() {
             return freeBytes / 2 / FILE_BYTES;
         }
 
+        /** Whether waste stays because not even one file can be moved. */
+        boolean lacksRoom() {
+            return isWasteful() && fittingFiles() == 0;
+        }
+
         double shareToEmpty() {
-            return isWasteful() && fittingFiles() > 0
+            return isWasteful() && !lacksRoom()
                     ? Math.min(Math.max(OLDEST, shareOf(1)), shareOf(fittingFiles()))
                     : NONE;
         }
@@ -91,7 +101,17 @@ final class ValueFiles {
 
     /** Begins or ends the emptying of old files. Returns whether it goes on: then it does so without a pause until the next call. */
     boolean review() throws RocksDBException {
-        empty(census().shareToEmpty(), AT_ONCE);
+        Census census = census();
+        if (census.lacksRoom() && !lackedRoom) {
+            LOG.warn(
+                    "the disk is too full to give back the space of deleted messages table={} deleted_bytes={} free_bytes={} needed_bytes={}",
+                    table.name(),
+                    census.garbageBytes(),
+                    census.freeBytes(),
+                    2 * FILE_BYTES);
+        }
+        lackedRoom = census.lacksRoom();
+        empty(census.shareToEmpty(), AT_ONCE);
         return emptied != NONE;
     }
 

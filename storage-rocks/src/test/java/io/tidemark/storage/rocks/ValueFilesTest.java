@@ -108,6 +108,16 @@ class ValueFilesTest {
         assertThat(new Census(2000, alive, alive / 3, 0).shareToEmpty()).isZero();
     }
 
+    @Test
+    void onlyAWastefulStoreWithoutRoomForOneFileLacksRoom() {
+        long alive = 100L << 30;
+        long room = 2 * ValueFiles.FILE_BYTES;
+
+        assertThat(new Census(2000, alive, alive / 3, room - 1).lacksRoom()).isTrue();
+        assertThat(new Census(2000, alive, alive / 3, room).lacksRoom()).isFalse();
+        assertThat(new Census(2000, alive, 0, room - 1).lacksRoom()).isFalse();
+    }
+
     /** As RocksDB counts them. */
     private static long filesToEmpty(Census census) {
         return (long) (census.shareToEmpty() * census.files());
