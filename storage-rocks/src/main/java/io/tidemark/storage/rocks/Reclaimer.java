@@ -52,11 +52,17 @@ final class Reclaimer implements AutoCloseable {
     private int rounds;
 
     Reclaimer(Database database) {
+        this(
+                database,
+                database.tables().stream()
+                        .filter(table -> table.values() == Table.Values.LARGE)
+                        .map(table -> new ValueFiles(database, table))
+                        .toList());
+    }
+
+    Reclaimer(Database database, List<ValueFiles> valueFiles) {
         this.database = database;
-        valueFiles = database.tables().stream()
-                .filter(table -> table.values() == Table.Values.LARGE)
-                .map(table -> new ValueFiles(database, table))
-                .toList();
+        this.valueFiles = valueFiles;
         later(this::look, LOOK_MILLIS);
         later(this::review, LOOK_MILLIS);
     }
@@ -93,13 +99,28 @@ final class Reclaimer implements AutoCloseable {
             try {
                 isEmptying |= files.review();
             } catch (RocksDBException e) {
-                LOG.warn(
-                        "the files of large values can't be looked after table={} cause={}",
-                        files.table().name(),
-                        e.toString());
+                warn(files, e);
             }
         }
         later(this::review, isEmptying ? PAUSE_MILLIS : LOOK_MILLIS);
+    }
+
+    /** Before this thread waits for a compaction: no review comes meanwhile, and RocksDB would empty files without end. */
+    private void endEmptying() {
+        for (ValueFiles files : valueFiles) {
+            try {
+                files.rest();
+            } catch (RocksDBException e) {
+                warn(files, e);
+            }
+        }
+    }
+
+    private static void warn(ValueFiles files, RocksDBException cause) {
+        LOG.warn(
+                "the files of large values can't be looked after table={} cause={}",
+                files.table().name(),
+                cause.toString());
     }
 
     private void reclaim(List<Span> spans) {
@@ -149,6 +170,7 @@ final class Reclaimer implements AutoCloseable {
             restsUntilNanos = System.nanoTime() + restNanos();
         }
         try {
+            endEmptying();
             database.flushWhileKeptOpen(); // A deletion that is still in memory deletes nothing on disk.
             for (Span span : ranges) {
                 compact(span);
@@ -185,6 +207,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void rewrite(Runnable done) {
         try {
+            endEmptying();
             for (ValueFiles files : valueFiles) {
                 if (!closed.get()) {
                     rewrite(files);

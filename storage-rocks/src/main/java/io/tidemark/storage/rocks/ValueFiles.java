@@ -115,13 +115,18 @@ final class ValueFiles {
         return emptied != NONE;
     }
 
+    /** Ends the emptying until the next review. */
+    void rest() throws RocksDBException {
+        empty(NONE, AT_ONCE);
+    }
+
     /** Writes all values that live to new files, and waits for that. */
     void rewrite(CompactRangeOptions whole) throws RocksDBException {
         try {
             empty(ALL, ONLY_IF_DEAD);
             database.rocks().compactRange(database.family(table), null, null, whole);
         } finally {
-            empty(NONE, AT_ONCE);
+            rest();
         }
     }
 

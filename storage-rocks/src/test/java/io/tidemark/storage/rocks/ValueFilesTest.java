@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 
 class ValueFilesTest {
@@ -68,6 +69,7 @@ class ValueFilesTest {
             write(key, FLUSHES * MEGABYTE / count);
         }
         deletePassing();
+        compact();
         assertThat(files.census().garbageBytes()).isGreaterThan((long) FLUSHES * MEGABYTE);
 
         await(() -> !files.review());
@@ -75,6 +77,35 @@ class ValueFilesTest {
         assertThat(files.census().garbageBytes()).isLessThan(17L * MEGABYTE);
         assertThat(database.get(LARGE, database.latest(), RangeKeys.key(KEPT, key(0))))
                 .hasSize(1000);
+    }
+
+    /** The thread that would end the emptying waits for that compaction. */
+    @Test
+    void nothingIsMovedWhileADeletedRangeIsCompacted() throws IOException, RocksDBException {
+        database.rocks()
+                .setOptions(
+                        database.family(LARGE),
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(true)
+                                .build());
+        put(KEPT, 1, 20 * MEGABYTE);
+        write(0, 25 * MEGABYTE);
+        deletePassing();
+        compact();
+        List<Path> before = names();
+        assertThat(files.review()).isTrue();
+        put(KEPT, 0, 1); // so that the two flushes are compacted together
+        put(PASSING, 2, 1000);
+        database.flush();
+        deletePassing();
+
+        try (Reclaimer reclaimer = new Reclaimer(database, List.of(files))) {
+            long count = files.census().files();
+            reclaimer.reclaim(PASSING);
+            await(() -> files.census().files() < count);
+        }
+
+        assertThat(names()).containsAll(before);
     }
 
     @Test
@@ -135,12 +166,11 @@ class ValueFilesTest {
         boolean holds() throws RocksDBException;
     }
 
-    private void deletePassing() throws RocksDBException {
+    private void deletePassing() {
         try (NativeBatch batch = new NativeBatch(database, PASSING, 0)) {
             batch.deleteRange(LARGE, Bytes.EMPTY, null);
             batch.write();
         }
-        compact();
     }
 
     /** One file, with a value of each range. */
