@@ -32,8 +32,14 @@ final class SerialRunner implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        defer(task);
-        wake();
+        synchronized (lock) {
+            tasks.addLast(task);
+            if (isScheduled) {
+                return;
+            }
+            isScheduled = true;
+        }
+        pool.execute(this::run);
     }
 
     /** Has the tasks run that were deferred. */
