@@ -315,7 +315,7 @@ final class LeaderRequests {
                 group,
                 stream,
                 (leader, then, turnedAway) ->
-                        leader.whenApplied(revision, () -> leader.whenCounted(now(), then), turnedAway));
+                        leader.whenDescribable(revision, () -> leader.whenCounted(now(), then), turnedAway));
     }
 
     private interface Wait {

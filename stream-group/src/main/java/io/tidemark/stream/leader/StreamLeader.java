@@ -145,6 +145,18 @@ public final class StreamLeader {
         wanted.whenReached(revision, then, turnedAway);
     }
 
+    /**
+     * As {@link #whenApplied}, but doesn't wait for the consumers of a stream that has stopped: whoever is to edit it asks for its
+     * info first.
+     */
+    public void whenDescribable(long revision, Runnable then, Runnable turnedAway) {
+        if (wanted.hasStoppedAsConfigured(revision)) {
+            then.run();
+        } else {
+            whenApplied(revision, then, turnedAway);
+        }
+    }
+
     /** Whether the consumers are known here. */
     public boolean isReady() {
         return scope != null;

@@ -214,6 +214,18 @@ final class WantedLog {
         }
     }
 
+    /** Whether the stream has stopped with the config of that revision, so that only its consumers can't follow. */
+    boolean hasStoppedAsConfigured(long revision) {
+        WantedStream target = wanted;
+        if (revision <= reachedRevision || isStopped || target == null || target.metaRevision() < revision) {
+            return false;
+        }
+        try (RunView view = new RunView(log, stream)) {
+            return view.reader().hasStopped()
+                    && target.config().equals(view.reader().config());
+        }
+    }
+
     void stop() {
         isStopped = true;
         waits.releaseAll();

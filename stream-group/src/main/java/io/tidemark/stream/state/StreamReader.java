@@ -114,6 +114,11 @@ public final class StreamReader {
         return blocks().totals().expireAtNanos;
     }
 
+    /** True where an entry couldn't be applied: the log takes nothing but a changed config. */
+    public boolean hasStopped() {
+        return Stop.read(reads, stream) != null;
+    }
+
     /** True while messages that have lost their last consumer are being removed, in steps. */
     public boolean isSweepingUnneeded() {
         return Unfinished.unswept(reads, stream) != null;

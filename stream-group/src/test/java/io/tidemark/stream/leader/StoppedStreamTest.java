@@ -39,7 +39,19 @@ final class StoppedStreamTest {
     }
 
     @Test
-    void soIsWhatWaitsForANewLeaderToBeReady() {
+    void theStreamIsDescribedWithoutThatConsumerButNotBeforeAChangeOfItsConfig() {
+        stream.leader().whenDescribable(OF_THE_CONSUMER, this::goOn, this::turnAway);
+        assertThat(ends).containsExactly("goes on");
+
+        stream.leader().whenDescribable(OF_THE_CONSUMER + 1, this::goOn, this::turnAway);
+        assertThat(ends).hasSize(1);
+        edit();
+
+        assertThat(ends).containsExactly("goes on", "goes on");
+    }
+
+    @Test
+    void whatWaitsForANewLeaderToBeReadyIsTurnedAwayToo() {
         stream.changeLeader();
         stream.settle();
         stream.leader().whenReady(this::goOn, this::turnAway);
