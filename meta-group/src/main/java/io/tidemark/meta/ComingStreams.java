@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The configs of creates and updates that the meta group's leader has taken, until its image shows them. Guarded by its owner. */
+/** The configs of creates, updates and moves that the meta group's leader has taken, until its image shows them. Guarded by its owner. */
 final class ComingStreams {
     private final List<Underway> underway = new ArrayList<>();
 

@@ -43,6 +43,8 @@ final class CommandIntake {
     /** A node that was heard of within that time isn't gone. */
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final String ALL_ACCOUNTS = "";
+
     private final Supplier<PeerId> self;
     private final MetaLink link;
     private final RandomGenerator random;
@@ -57,7 +59,8 @@ final class CommandIntake {
     /** The groups of new streams that are on their way into the image. */
     private final AtomicInteger comingGroups = new AtomicInteger();
 
-    private final ComingBytes comingBytes = new ComingBytes();
+    /** Of all accounts: they share the nodes' room. Guarded by itself. */
+    private final ComingStreams comingReservations = new ComingStreams();
 
     CommandIntake(
             Supplier<PeerId> self,
@@ -105,15 +108,16 @@ final class CommandIntake {
 
     private CompletableFuture<MetaResponse> complete(
             Group<MetaCommand, MetaReply> member, MetaCommand command, String asker) {
-        long bytes = configOf(command.unwrapped()).map(Reservations::reserved).orElse(0L);
-        if (bytes == 0) {
+        StreamConfig config = configOf(command.unwrapped()).orElse(null);
+        if (config == null || Reservations.reserved(config) == 0) {
             return complete(member, command, asker, 0);
         }
-        long coming = comingBytes.add(bytes); // before the image, which may show them by now
-        CompletableFuture<MetaResponse> answer = CompletableFuture.completedFuture(coming)
-                .thenCompose(others -> complete(member, command, asker, others));
-        answer.whenCompleteAsync((response, failure) -> comingBytes.remove(bytes), imageThread);
-        return answer;
+        synchronized (comingReservations) {
+            long others = comingReservations.beyond(image(), ALL_ACCOUNTS).stream()
+                    .mapToLong(Reservations::reserved)
+                    .reduce(0, Reservations::sum);
+            return comingReservations.add(ALL_ACCOUNTS, config, complete(member, command, asker, others));
+        }
     }
 
     /** Of a command that may reserve room. */
