@@ -32,6 +32,9 @@ final class Reclaimer implements AutoCloseable {
     /** Many ranges are often deleted together: one flush does for all of them. */
     private static final long PAUSE_MILLIS = 500;
 
+    /** Until the next review RocksDB goes on emptying files, also those that it has just written. */
+    private static final long EMPTYING_MILLIS = 100;
+
     private static final long RETRY_MILLIS = 10_000;
     private static final long LOOK_MILLIS = 15_000;
     private static final int MAX_REST_SECONDS = 30;
@@ -102,7 +105,7 @@ final class Reclaimer implements AutoCloseable {
                 warn(files, e);
             }
         }
-        later(this::review, isEmptying ? PAUSE_MILLIS : LOOK_MILLIS);
+        later(this::review, isEmptying ? EMPTYING_MILLIS : LOOK_MILLIS);
     }
 
     /** Before this thread waits for a compaction: no review comes meanwhile, and RocksDB would empty files without end. */
