@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The log's form: nats-server's lines, on standard error or in a file. */
 final class Logs {
-    /** Log4j itself holds it weakly: a collection before the first logger is made would take the configuration with it. */
-    @SuppressWarnings("unused")
-    private static @Nullable LoggerContext kept;
-
     private Logs() {}
 
     /** Sets the log up anew; an open log file is closed first. Throws {@link ConfigException} where the file can't be written. */
@@ -36,7 +32,6 @@ final class Logs {
         check(logging.file());
         Wiring wiring = new Wiring(logging);
         LoggerContext context = Configurator.initialize(wiring);
-        kept = context;
         if (context.getConfiguration() != wiring) {
             // A file that two configurations name is shared, and opened anew only when none of them uses it any more.
             context.reconfigure(new DefaultConfiguration());
