@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 final class WantedLog {
     private static final Logger LOG = LoggerFactory.getLogger(WantedLog.class);
-    private static final long RETRY_NANOS = 100_000_000L;
+    private static final long FIRST_RETRY_NANOS = 100_000_000L;
+
+    /** A stream that has stopped refuses until it is edited, and each try is an entry and a line in the node's log. */
+    private static final long MAX_RETRY_NANOS = 30_000_000_000L;
 
     /** How long a change waits for a sweep of unneeded messages: well within the time that clients wait for an answer. */
     private static final long MAX_SWEEP_WAIT_NANOS = 2_000_000_000L;
@@ -49,6 +52,7 @@ final class WantedLog {
     private boolean hasFailed;
     private boolean isStopped;
     private long nextAtNanos = Long.MAX_VALUE;
+    private long retryNanos = FIRST_RETRY_NANOS;
     private long sweepWaitEndsAtNanos = Long.MAX_VALUE;
 
     /** So many consumers the log holds as long as its consumers have that revision. */
@@ -80,6 +84,7 @@ final class WantedLog {
     void want(WantedStream newWanted) {
         if (wanted == null || newWanted.metaRevision() >= wanted.metaRevision()) {
             wanted = newWanted;
+            retryNanos = FIRST_RETRY_NANOS;
             reconcile();
         }
     }
@@ -188,7 +193,8 @@ final class WantedLog {
                     stream,
                     target.metaRevision(),
                     reply == null ? failure : reply);
-            nextAtNanos = nowNanos.getAsLong() + RETRY_NANOS;
+            nextAtNanos = nowNanos.getAsLong() + retryNanos;
+            retryNanos = reply == null ? FIRST_RETRY_NANOS : Math.min(2 * retryNanos, MAX_RETRY_NANOS);
             return;
         }
         reconcile();

@@ -74,6 +74,19 @@ final class StoppedStreamTest {
         assertThat(ends).hasSize(MAX_WAITING).containsOnly("goes on");
     }
 
+    @Test
+    void theConsumerIsProposedEverMoreSeldomAndAtOnceBehindAnEdit() {
+        long before = stream.group.status().appliedIndex();
+        for (int tenth = 0; tenth < 600; tenth++) {
+            stream.pass(LeaderHarness.SECOND / 10);
+        }
+        assertThat(stream.group.status().appliedIndex() - before).isBetween(1L, 10L);
+
+        edit();
+
+        assertThat(stream.storedConsumers()).isOne();
+    }
+
     private void goOn() {
         ends.add("goes on");
     }
