@@ -45,7 +45,7 @@ record Options(
               --connections N        publishing connections (1)
               --idle-seconds N       for which nothing is done, where that is measured (20)
               --java-home HOME       JAVA_HOME of servers without their own
-              --quick                one pair of 5000 messages after 1000: for the checks, not for the figures
+              --quick                one round of 5000 messages after 1000: for the checks, not for the figures
             """;
 
     static Options parse(String[] arguments) {
@@ -69,6 +69,8 @@ record Options(
             }
             if (word.equals("--quick")) {
                 pairs = 1;
+                rounds = 1;
+                seconds = 0;
                 messages = 5000;
                 warmUp = 1000;
                 idleSeconds = 3;

@@ -17,6 +17,14 @@ class OptionsTest {
     }
 
     @Test
+    void quickEndsAfterOneRoundWhateverCameBeforeIt() {
+        Options options = Options.parse(new String[] {"a=/bin/sh", "--rounds", "6", "--seconds", "72", "--quick"});
+
+        assertThat(options.rounds()).isOne();
+        assertThat(options.duration()).isZero();
+    }
+
+    @Test
     void serversAreNamedProgramsWithOptions() {
         Options options = parse("a=/x/a b=/x/b,always,java=/jdk --java-home /other");
 
