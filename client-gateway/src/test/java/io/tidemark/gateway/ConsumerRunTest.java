@@ -2,6 +2,7 @@ package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.MessageRun;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer's messages are taken as a run only where one subscription, and nothing else, has a say in them. */
+/** Where one subscription, and nothing else, has a say in a consumer's messages, they leave in runs, and at its pace. */
 class ConsumerRunTest {
     @RegisterExtension
     final OpenGateway gateway = new OpenGateway();
@@ -35,6 +36,26 @@ class ConsumerRunTest {
     void othersLeaveItUntouched(String subscriptions) throws IOException {
         assertThat(offerTo(subscriptions)).isEmpty();
         assertThat(run.taken).isZero();
+    }
+
+    @Test
+    void aConsumerHasToPauseForItsOnlySubscriberBeforeThatIsClosed() throws IOException {
+        SubjectOutbox outbox = gateway.get().outbox();
+        Bytes megabyte = Bytes.wrap(new byte[1 << 20]);
+        RawClient slow = gateway.client();
+        slow.send("SUB in 1\r\n");
+        slow.barrier();
+
+        for (int sent = 0; sent < 100 && outbox.hasRoom("$G", "in"); sent++) {
+            assertThat(outbox.deliver("$G", "in", null, "stored", "", Bytes.EMPTY, megabyte))
+                    .isTrue();
+        }
+        assertThat(outbox.hasRoom("$G", "in")).isFalse();
+
+        RawClient other = gateway.client();
+        other.send("SUB in 1\r\n");
+        other.barrier();
+        assertThat(outbox.hasRoom("$G", "in")).isTrue();
     }
 
     private static final class TwoMessages implements MessageRun {

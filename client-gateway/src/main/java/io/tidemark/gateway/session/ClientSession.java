@@ -530,6 +530,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         react(fill);
     }
 
+    @Override
+    public boolean hasRoom() {
+        return output.hasRoom();
+    }
+
     private void react(Fill fill) {
         switch (fill) {
             case FINE -> {}

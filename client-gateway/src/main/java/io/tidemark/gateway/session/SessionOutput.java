@@ -172,6 +172,11 @@ final class SessionOutput {
         return pending;
     }
 
+    /** False while half of what the connection may hold waits: the rest is for what consumers have on its way. Any thread. */
+    synchronized boolean hasRoom() {
+        return shut || pending <= maxPendingBytes / 2;
+    }
+
     private Fill added(int bytes) {
         pending += bytes;
         meter.holds(pending - sharedBytes);

@@ -54,12 +54,18 @@ final class Audience {
                         .anyMatch(there -> listens(match(there.account(), there.subject()), queue));
     }
 
-    /** Whether the links to all nodes with subscribers take a consumer's next message. */
+    /**
+     * Whether the links to all nodes with subscribers take a consumer's next message, or its only subscriber does. One of
+     * several isn't waited for: it would hold up the others.
+     */
     boolean hasRoom(String account, String subject) {
+        Match match = match(account, subject);
+        if (match.plain.length == 1 && match.leafs.length == 0 && match.isPlainAndHere()) {
+            return match.plain[0].receiver().hasRoom();
+        }
         if (!router.links().isBusy()) {
             return true;
         }
-        Match match = match(account, subject);
         return hasRoom(match)
                 && importers(match, subject).stream()
                         .allMatch(there -> hasRoom(match(there.account(), there.subject())));

@@ -15,6 +15,11 @@ public interface Receiver {
     /** Takes as many of the run's messages as it can at once; the others are delivered one by one. */
     default void take(Subscription subscription, MessageRun run) {}
 
+    /** False while so much waits for it that a consumer should pause. */
+    default boolean hasRoom() {
+        return true;
+    }
+
     /** What monitoring calls it. */
     default MessageTrace.Connection connection() {
         return MessageTrace.Connection.INTERNAL;
