@@ -60,8 +60,9 @@ final class Audience {
      */
     boolean hasRoom(String account, String subject) {
         Match match = match(account, subject);
-        if (match.plain.length == 1 && match.leafs.length == 0 && match.isPlainAndHere()) {
-            return match.plain[0].receiver().hasRoom();
+        Subscription only = match.onlyPlain();
+        if (only != null && match.isPlainAndHere()) {
+            return only.receiver().hasRoom();
         }
         if (!router.links().isBusy()) {
             return true;

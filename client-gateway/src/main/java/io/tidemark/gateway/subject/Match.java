@@ -67,6 +67,12 @@ final class Match {
         return plain.length > 0 || plainNodes.length > 0 || leafs.length > 0;
     }
 
+    /** The one plain subscription on this node; null where there are none or several, or a leaf node has some. */
+    @Nullable
+    Subscription onlyPlain() {
+        return plain.length == 1 && leafs.length == 0 ? plain[0] : null;
+    }
+
     /** True where nobody subscribes to it in a queue group, on another node or in another account. */
     boolean isPlainAndHere() {
         return queues.length == 0 && plainNodes.length == 0 && crossings.length == 0;

@@ -441,12 +441,9 @@ public final class SubjectRouter {
 
     /** Offers messages for plain subscribers to the one that the subject has; where it has several, to none. */
     public void deliver(RouteCache cache, String to, MessageRun run) {
-        Match match = match(cache, to);
-        if (match.plain.length == 1 && match.leafs.length == 0) {
-            Subscription only = match.plain[0];
-            if (only.receiver().maySee(only, to)) {
-                only.receiver().take(only, run);
-            }
+        Subscription only = match(cache, to).onlyPlain();
+        if (only != null && only.receiver().maySee(only, to)) {
+            only.receiver().take(only, run);
         }
     }
 
