@@ -5,6 +5,7 @@ import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,18 @@ final class Lifecycle {
         return exitStatus.join();
     }
 
+    /** Runs {@code work} beside the node, and then ends with the exit status that it returns. */
+    void endAfter(IntSupplier work) {
+        run("work", () -> {
+            int status = 1;
+            try {
+                status = work.getAsInt();
+            } finally {
+                end(status);
+            }
+        });
+    }
+
     private void ending(String name, Runnable action) {
         trapped(name);
         ending(action);
@@ -100,6 +113,10 @@ final class Lifecycle {
     }
 
     private void end() {
+        end(0);
+    }
+
+    private void end(int status) {
         endWanted.set(true);
         if (!ending.compareAndSet(false, true)) {
             return;
@@ -108,7 +125,7 @@ final class Lifecycle {
         try {
             node.close();
             LOG.info("Server Exiting..");
-            exitStatus.complete(0);
+            exitStatus.complete(status);
         } catch (RuntimeException failed) {
             LOG.error("Shutdown failed; what was acknowledged is in the Raft logs", failed);
             exitStatus.complete(1);

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import org.apache.logging.log4j.core.Core;
+import org.apache.logging.log4j.core.Layout;
 import org.apache.logging.log4j.core.LogEvent;
+import org.apache.logging.log4j.core.config.plugins.Plugin;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * nats-server's lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}.
  *
  * <p>Written by hand, because Log4j's pattern or a {@code DateTimeFormatter} takes a tenth of the time until a node is ready.
+ *
+ * <p>In the distribution this is Log4j's only plugin: it would load all two hundred of its own at each start.
  */
+@Plugin(name = "LogLine", category = Core.CATEGORY_NAME, elementType = Layout.ELEMENT_TYPE)
 final class LogLine extends AbstractStringLayout {
     private static final int NANOS_PER_MICRO = 1_000;
 

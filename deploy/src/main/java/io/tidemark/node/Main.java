@@ -74,8 +74,15 @@ public final class Main {
                     + config.files().digest() + ")");
             return 0;
         }
-        HeadStart.begin(config.jetStream().enabled());
-        Logs.configure(config.logging());
+        try (HeadStart ahead = new HeadStart(config.jetStream().enabled())) {
+            Logs.configure(config.logging());
+            ahead.logIsSet();
+            return runNodes(config, commandLine);
+        }
+    }
+
+    /** One after the other, until one ends for good. Returns the exit status. */
+    private static int runNodes(NodeConfig config, CommandLine commandLine) {
         MemoryWatch memory = new MemoryWatch(Runtime.getRuntime()::halt);
         FatalErrors.install(memory);
         NodeConfig current = config;
@@ -98,10 +105,7 @@ public final class Main {
 
     /** Returns the exit status, or {@link Lifecycle#START_AGAIN}. */
     private static int run(Node node, Lifecycle lifecycle, MemoryWatch memory) {
-        boolean isRehearsal = Boolean.getBoolean("tidemark.rehearsal");
-        if (!isRehearsal) {
-            lifecycle.install();
-        }
+        lifecycle.install();
         try {
             node.start();
         } catch (StartException failed) {
@@ -113,13 +117,17 @@ public final class Main {
             LogManager.getLogger(Main.class).fatal("Can't start", failed);
             return 1;
         }
-        return isRehearsal ? rehearse(node) : lifecycle.awaitEnd(memory);
+        if (Boolean.getBoolean("tidemark.rehearsal")) {
+            lifecycle.endAfter(() -> rehearse(node));
+        }
+        return lifecycle.awaitEnd(memory);
     }
 
+    /** Returns the exit status. */
     private static int rehearse(Node node) {
-        try (node) {
-            Rehearsal.of(node);
-            Rehearsal.ofCluster(node.config().jetStream().storeDirectory().resolveSibling("cluster"));
+        try {
+            Rehearsal.of(node, 1);
+            ClusterRehearsal.in(node.config().jetStream().storeDirectory().resolveSibling("cluster"));
             return 0;
         } catch (IOException failed) {
             LogManager.getLogger(Main.class).fatal("rehearsal failed", failed);

@@ -1,22 +1,17 @@
 package io.tidemark.node;
 
-import io.tidemark.node.config.CommandLine;
-import io.tidemark.node.config.NodeConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Uses a node and a cluster once, as a client would: a stream, messages, a consumer. Run when the distribution is built, so
+ * Uses a node once, as a client would: streams, messages, a consumer. Run when the distribution is built, so
  * that the class archive holds what a start and a first use need.
  */
 final class Rehearsal {
@@ -33,37 +28,7 @@ final class Rehearsal {
     }
 
     /** Throws {@link IOException} where the node doesn't do what it should. */
-    static void of(Node node) throws IOException {
-        use(node, 1);
-    }
-
-    /** Uses a cluster of three nodes once, all in this process. */
-    static void ofCluster(Path directory) throws IOException {
-        try (Node first = member(directory, "a", List.of());
-                Node second = member(directory, "b", List.of("--routes", route(first)));
-                Node third = member(directory, "c", List.of("--routes", route(first)))) {
-            for (Node node : List.of(second, third, first)) {
-                use(node, 3);
-            }
-        }
-    }
-
-    private static Node member(Path directory, String name, List<String> more) {
-        List<String> arguments = new ArrayList<>(List.of("-js", "-a", "127.0.0.1", "-p", "-1", "-n", name));
-        arguments.addAll(List.of("-sd", directory.resolve(name).toString()));
-        arguments.addAll(List.of("--cluster_name", "rehearsal", "--cluster", "nats://127.0.0.1:-1"));
-        arguments.addAll(more);
-        NodeConfig config = Main.read(CommandLine.parse(arguments.toArray(new String[0])));
-        Node node = new Node(config, () -> config);
-        node.start();
-        return node;
-    }
-
-    private static String route(Node node) {
-        return "nats://" + Objects.requireNonNull(node.backend()).routeListener();
-    }
-
-    private static void use(Node node, int replicas) throws IOException {
+    static void of(Node node, int replicas) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort())) {
             new Rehearsal(socket).play(replicas);
         }
@@ -74,12 +39,15 @@ final class Rehearsal {
         expect("PONG");
         send("SUB _R.> 1\r\n");
         ask("$JS.API.INFO", "", "account_info_response");
-        ask(
-                "$JS.API.STREAM.CREATE.R",
-                "{\"name\":\"R\",\"subjects\":[\"r\"],\"num_replicas\":" + replicas + "}",
-                "stream_create_response");
+        // A second stream is placed by other code than the first.
+        for (String name : List.of("S", "R")) {
+            ask(
+                    "$JS.API.STREAM.CREATE." + name,
+                    "{\"name\":\"" + name + "\",\"num_replicas\":" + replicas + ",\"subjects\":[\"" + name + "\"]}",
+                    "stream_create_response");
+        }
         for (int i = 0; i < 100; i++) {
-            request("r", "message " + i);
+            request("R", "message " + i);
         }
         expect("\"seq\":100");
         ask(

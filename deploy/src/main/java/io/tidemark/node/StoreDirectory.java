@@ -7,7 +7,6 @@ import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.DurableFiles;
 import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.Table;
-import io.tidemark.storage.rocks.RocksOptions;
 import io.tidemark.storage.rocks.RocksStore;
 import io.tidemark.stream.state.ConsumerTables;
 import io.tidemark.stream.state.StreamTables;
@@ -66,7 +65,9 @@ record StoreDirectory(Path root) {
             }
         }
         return RocksStore.open(
-                database(), tables(), rocksOptions().onDiskOf(root.toFile().getTotalSpace()));
+                database(),
+                tables(),
+                Distribution.rocksOptions().onDiskOf(root.toFile().getTotalSpace()));
     }
 
     /** Called while the database is closed. */
@@ -102,13 +103,5 @@ record StoreDirectory(Path root) {
         tables.add(MetaTables.META);
         tables.add(RaftTables.GROUP_STATE);
         return tables.stream().distinct().toList();
-    }
-
-    private static RocksOptions rocksOptions() {
-        String home = System.getProperty("tidemark.home", "");
-        Path nativeDirectory = Path.of(home, "lib", "native");
-        return !home.isEmpty() && Files.isDirectory(nativeDirectory)
-                ? RocksOptions.defaults().withNativeLibraryDirectory(nativeDirectory)
-                : RocksOptions.defaults();
     }
 }

@@ -13,6 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The program as users start it: the launcher, on a distribution of this build's classes. Ends what it started. */
 final class Program implements AutoCloseable {
@@ -36,12 +41,17 @@ final class Program implements AutoCloseable {
                 }
             }
         }
-        int number = 100;
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            // Java takes a folder, too, whatever its name.
-            Files.createSymbolicLink(
-                    lib.resolve(number++ + ".jar"), Path.of(entry).toAbsolutePath());
-        }
+        Manifest manifest = new Manifest();
+        Attributes attributes = manifest.getMainAttributes();
+        attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        attributes.put(Attributes.Name.MAIN_CLASS, Main.class.getName());
+        attributes.put(
+                Attributes.Name.CLASS_PATH,
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .map(entry -> Path.of(entry).toUri().toString())
+                        .collect(Collectors.joining(" ")));
+        attributes.putValue("Add-Opens", "java.base/java.nio java.base/jdk.internal.misc");
+        new JarOutputStream(Files.newOutputStream(lib.resolve("start.jar")), manifest).close();
         Files.writeString(lib.resolve("VERSION"), ApiLevel.SERVER_VERSION);
         Files.writeString(lib.resolve("RELEASE"), "1.2.3 (abc)");
     }

@@ -79,7 +79,7 @@ final class Database {
     private volatile boolean damaged;
 
     Database(Path directory, List<Table> tables, RocksOptions options) {
-        NativeLibrary.load(options.nativeLibraryDirectory());
+        NativeLibrary.load(options);
         List<Table> all = allTables(directory, tables);
         try {
             LRUCache cache = own(new LRUCache(options.blockCacheBytes()));

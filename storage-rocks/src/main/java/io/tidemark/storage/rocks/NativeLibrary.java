@@ -10,11 +10,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /** RocksDB's native library, loaded once per process: later calls change nothing. */
-final class NativeLibrary {
+public final class NativeLibrary {
     private NativeLibrary() {}
 
-    /** @param directory null: taken from the JVM's library path, or else unpacked from the jar */
-    static void load(@Nullable Path directory) {
+    /** Where the options name no directory, it is taken from the JVM's library path, or else unpacked from the jar. */
+    public static synchronized void load(RocksOptions options) {
+        @Nullable Path directory = options.nativeLibraryDirectory();
         if (directory == null) {
             RocksDB.loadLibrary();
             return;
