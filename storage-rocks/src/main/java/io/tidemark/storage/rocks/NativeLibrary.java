@@ -11,6 +11,8 @@ import org.rocksdb.util.Environment;
 
 /** RocksDB's native library, loaded once per process: later calls change nothing. */
 public final class NativeLibrary {
+    private static boolean isLoaded;
+
     private NativeLibrary() {}
 
     /** Where the options name no directory, it is taken from the JVM's library path, or else unpacked from the jar. */
@@ -24,8 +26,12 @@ public final class NativeLibrary {
         if (!Files.isReadable(library)) {
             throw new IllegalArgumentException("no native library " + library);
         }
+        if (isLoaded) {
+            return;
+        }
         try {
             loadThroughLink(library.toRealPath());
+            isLoaded = true;
         } catch (IOException e) {
             throw new StorageException("can't load " + library, e);
         }
