@@ -1,9 +1,7 @@
 package io.tidemark.storage.rocks;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.NewerFormatException;
-import io.tidemark.storage.NotInMemoryException;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
 import java.nio.file.Path;
@@ -38,7 +36,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
@@ -50,6 +47,9 @@ import org.rocksdb.WriteOptions;
 final class Database {
     /** Holds the owners' range numbers. */
     static final Table RANGES = new Table("ranges", Table.Values.SMALL);
+
+    /** RocksDB's {@code format_version}. Older builds can't read a higher one: raise it only together with the store's format. */
+    static final int TABLE_FORMAT = 7;
 
     private static final String DEFAULT_FAMILY = "default";
     private static final long MIN_BLOB_BYTES = 256;
@@ -85,6 +85,7 @@ final class Database {
             LRUCache cache = own(new LRUCache(options.blockCacheBytes()));
             BloomFilter filter = own(new BloomFilter(10));
             BlockBasedTableConfig blocks = new BlockBasedTableConfig()
+                    .setFormatVersion(TABLE_FORMAT)
                     .setBlockCache(cache)
                     .setFilterPolicy(filter)
                     .setCacheIndexAndFilterBlocks(true)
@@ -110,7 +111,7 @@ final class Database {
             wholeFlush = own(new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true));
         } catch (RocksDBException e) {
             freeAll();
-            throw openFailure(directory, e);
+            throw Failures.ofRead("open " + directory, e);
         }
     }
 
@@ -190,7 +191,7 @@ final class Database {
         try {
             return rocks.get(family(table), options, key);
         } catch (RocksDBException e) {
-            throw readFailure("read " + table.name(), e);
+            throw Failures.ofRead("read " + table.name(), e);
         }
     }
 
@@ -261,39 +262,17 @@ final class Database {
         });
     }
 
-    /** The exception for a failed read. A write that fails for corruption elsewhere says nothing about its own range. */
-    static StorageException readFailure(String what, RocksDBException e) {
-        Status status = e.getStatus();
-        Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
-        return switch (code) {
-            case Corruption -> new CorruptException("RocksDB can't " + what + ": " + e.getMessage(), e);
-            case Incomplete -> new NotInMemoryException(what, e);
-            default -> failure(what, e);
-        };
-    }
-
-    /** A file that the database names and that isn't there is damage, too. */
-    private static StorageException openFailure(Path directory, RocksDBException e) {
-        return String.valueOf(e.getMessage()).contains("No such file")
-                ? new CorruptException("RocksDB can't open " + directory + ": " + e.getMessage(), e)
-                : readFailure("open " + directory, e);
-    }
-
     private StorageException writeFailure(String what, RocksDBException e) {
-        if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
+        if (Failures.isDamage(e)) {
             damaged = true;
         }
         failing = true;
-        return failure(what, e);
+        return Failures.of(what, e);
     }
 
     /** See {@link RocksStore#isDamaged}. */
     boolean isDamaged() {
         return damaged;
-    }
-
-    static StorageException failure(String what, RocksDBException e) {
-        return new StorageException("RocksDB can't " + what + ": " + e.getMessage(), e);
     }
 
     private <T extends AbstractNativeReference> T own(T made) {
@@ -330,7 +309,7 @@ final class Database {
                     .map(name -> Bytes.wrap(name).utf8())
                     .toList();
         } catch (RocksDBException e) {
-            throw openFailure(directory, e);
+            throw Failures.ofRead("open " + directory, e);
         }
     }
 

@@ -57,7 +57,7 @@ final class LeftOvers {
             entries.status();
             return entries.isValid() ? RangeKeys.range(entries.key()) : null;
         } catch (RocksDBException e) {
-            throw Database.readFailure("look through " + table.name(), e);
+            throw Failures.ofRead("look through " + table.name(), e);
         } finally {
             database.leave();
         }

@@ -32,7 +32,7 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
         try {
             batch.deleteRange(database.family(table), RangeKeys.key(range, from), RangeKeys.end(range, to));
         } catch (RocksDBException e) {
-            throw Database.failure("delete a range of " + table.name(), e);
+            throw Failures.of("delete a range of " + table.name(), e);
         }
     }
 
@@ -41,7 +41,7 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
         try {
             batch.put(database.family(table), RangeKeys.key(range, key), exactly(value));
         } catch (RocksDBException e) {
-            throw Database.failure("put into " + table.name(), e);
+            throw Failures.of("put into " + table.name(), e);
         }
     }
 
@@ -54,7 +54,7 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
         try {
             batch.delete(database.family(table), whole);
         } catch (RocksDBException e) {
-            throw Database.failure("delete from " + table.name(), e);
+            throw Failures.of("delete from " + table.name(), e);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.tidemark.storage.rocks;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Table;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -14,7 +16,9 @@ import org.rocksdb.Snapshot;
 final class RangeCursor implements Cursor {
     enum Direction {
         FORWARD,
-        BACKWARD
+        BACKWARD,
+        /** Forward, as {@link io.tidemark.storage.View#scrub} describes. */
+        SCRUB
     }
 
     /** @param to exclusive; null means to the end of the range */
@@ -27,6 +31,7 @@ final class RangeCursor implements Cursor {
     }
 
     private final Database database;
+    private final int range;
     private final Walk walk;
     private final Slice lower;
     private final Slice upper;
@@ -37,12 +42,17 @@ final class RangeCursor implements Cursor {
     private @Nullable Bytes key;
     private @Nullable Bytes value;
 
+    /** Why the current entry's value can't be read. The iterator is invalid then. */
+    private @Nullable CorruptException damagedValue;
+
     private RangeCursor(Database database, int range, @Nullable Snapshot snapshot, Walk walk) {
         this.database = database;
+        this.range = range;
         this.walk = walk;
         lower = new Slice(RangeKeys.key(range, walk.from()));
         upper = new Slice(RangeKeys.end(range, walk.to()));
         options = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
+        options.setFillCache(walk.direction() != Direction.SCRUB);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }
@@ -68,6 +78,7 @@ final class RangeCursor implements Cursor {
             step();
             key = null;
             value = null;
+            damagedValue = null;
             if (entries.isValid()) {
                 place = Place.AT_AN_ENTRY;
                 return true;
@@ -76,10 +87,26 @@ final class RangeCursor implements Cursor {
             entries.status();
             return false;
         } catch (RocksDBException e) {
-            throw Database.readFailure("walk through " + walk.table().name(), e);
+            RuntimeException failure =
+                    Failures.ofRead("walk through " + walk.table().name(), e);
+            if (walk.direction() == Direction.SCRUB && failure instanceof CorruptException damage && isInValue(e)) {
+                // RocksDB's Java has no walk over keys alone, but the iterator keeps the key whose value it has failed
+                // to read.
+                key = RangeKeys.withoutRange(entries.key());
+                damagedValue = damage;
+                place = Place.AT_AN_ENTRY;
+                return true;
+            }
+            throw failure;
         } finally {
             database.leave();
         }
+    }
+
+    /** RocksDB names the file in each failure of a table file, and says "blob" in each of a value file. */
+    private static boolean isInValue(RocksDBException e) {
+        String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+        return message.contains("blob") && !message.contains(".sst");
     }
 
     @Override
@@ -97,6 +124,9 @@ final class RangeCursor implements Cursor {
 
     @Override
     public Bytes value() {
+        if (damagedValue != null) {
+            throw damagedValue;
+        }
         if (value == null) {
             enterAtEntry();
             try {
@@ -114,8 +144,10 @@ final class RangeCursor implements Cursor {
     }
 
     private void step() {
-        boolean forward = walk.direction() == Direction.FORWARD;
-        if (place == Place.AT_AN_ENTRY) {
+        boolean forward = walk.direction() != Direction.BACKWARD;
+        if (damagedValue != null) {
+            entries.seek(RangeKeys.key(range, key().concat(Bytes.wrap(new byte[1]))));
+        } else if (place == Place.AT_AN_ENTRY) {
             if (forward) {
                 entries.next();
             } else {

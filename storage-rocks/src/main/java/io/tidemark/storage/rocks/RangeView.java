@@ -58,6 +58,11 @@ final class RangeView implements View {
     }
 
     @Override
+    public Cursor scrub(Table table, Bytes from, @Nullable Bytes to) {
+        return cursor(new RangeCursor.Walk(table, from, to, RangeCursor.Direction.SCRUB));
+    }
+
+    @Override
     public Reads inMemory() {
         return new Reads() {
             @Override
