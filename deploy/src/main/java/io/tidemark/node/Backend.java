@@ -42,6 +42,7 @@ final class Backend implements AutoCloseable {
     private volatile NodeConfig config;
     private final NodeFacts facts;
     private final Gateway gateway;
+    private final HostFactory hosts;
     private final @Nullable NodeIdentity identity;
     private final PeerId self;
     private final @Nullable Routes routes;
@@ -53,10 +54,11 @@ final class Backend implements AutoCloseable {
     private volatile @Nullable StoreStack store;
     private volatile boolean open;
 
-    Backend(NodeConfig config, NodeFacts facts, Gateway gateway) {
+    Backend(NodeConfig config, NodeFacts facts, Gateway gateway, HostFactory hosts) {
         this.config = config;
         this.facts = facts;
         this.gateway = gateway;
+        this.hosts = hosts;
         SecureRandom random = new SecureRandom();
         if (config.jetStream().enabled()) {
             enter(config.jetStream().storeDirectory());
@@ -127,7 +129,7 @@ final class Backend implements AutoCloseable {
         addresses = found;
         if (identity != null) {
             StoreStack stack =
-                    StoreStack.open(new StoreStack.Surroundings(config, facts, gateway, identity, found, links));
+                    StoreStack.open(new StoreStack.Surroundings(config, facts, gateway, identity, found, links), hosts);
             store = stack;
             gateway.streamsThrough(IngestLimits.around(
                     stack.client(),

@@ -8,6 +8,7 @@ import io.tidemark.gateway.door.Tls;
 import io.tidemark.gateway.door.TlsException;
 import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.stream.model.ApiLevel;
 import java.io.IOException;
 import java.nio.channels.UnresolvedAddressException;
@@ -70,12 +71,18 @@ final class Node implements AutoCloseable {
 
     /** {@code reader} reads the configuration again, for a reload. */
     Node(NodeConfig config, Supplier<NodeConfig> reader) {
+        this(config, reader, RatisHost::open);
+    }
+
+    Node(NodeConfig config, Supplier<NodeConfig> reader, HostFactory hosts) {
         this.config = config;
         this.reader = reader;
         facts = NodeFacts.of(config);
         access = new AccessControl(config, facts);
         gateway = new Gateway(gatewaySettings(), system);
-        backend = config.jetStream().enabled() || config.cluster() != null ? new Backend(config, facts, gateway) : null;
+        backend = config.jetStream().enabled() || config.cluster() != null
+                ? new Backend(config, facts, gateway, hosts)
+                : null;
     }
 
     /** Throws {@link ConfigException} where a certificate can't be used. */

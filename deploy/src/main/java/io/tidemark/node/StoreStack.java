@@ -115,11 +115,11 @@ final class StoreStack implements AutoCloseable {
             NodeAddresses addresses,
             @Nullable Routes routes) {}
 
-    static StoreStack open(Surroundings around) {
-        return new StoreStack(around);
+    static StoreStack open(Surroundings around, HostFactory hosts) {
+        return new StoreStack(around, hosts);
     }
 
-    private StoreStack(Surroundings around) {
+    private StoreStack(Surroundings around, HostFactory hosts) {
         config = around.config();
         accounts = new ConfiguredAccounts(config.authorization(), serverLimits(), around.gateway()::account);
         Routes routes = around.routes();
@@ -129,7 +129,7 @@ final class StoreStack implements AutoCloseable {
         LongSupplier wallNanos = StoreStack::wallNanos;
         directory = new StoreDirectory(config.jetStream().storeDirectory());
         store = directory.open(routes != null);
-        host = RatisHost.open(
+        host = hosts.open(
                 new RaftSetup(around, () -> meta().image()).config(directory.logs()),
                 store,
                 wallNanos,
