@@ -19,14 +19,16 @@ import java.util.Properties;
  * 6  entries of streams name the rules by which they are applied; the subjects' index may name blocks that were cut off
  *    blocks may be compressed; a group's members are a row; notes have a checksum; nodes name their capacity
  *    tables have versions; each entry names its feature level
+ * 7   the meta group records which groups were seeded; entries have more header fields and carry time zone rules
+ *     replicas keep a running checksum, and the scrub its progress
  * </pre>
  */
 public final class StoreFormat {
     /** What this build writes. */
-    public static final int CURRENT = 6;
+    public static final int CURRENT = 7;
 
     /** The oldest format whose builds understand what this build writes. */
-    private static final int LOWEST_READER = 6;
+    private static final int LOWEST_READER = 7;
 
     private static final String FILE = "format";
 

@@ -22,10 +22,19 @@ class StoreFormatTest {
     @Test
     void directoryWithoutAFormatGetsThisBuilds() throws IOException {
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=6\nlowest_reader=6\n");
+        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
 
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=6\nlowest_reader=6\n");
+        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
+    }
+
+    @Test
+    void olderFormatIsRaisedSoThatItsBuildsRefuseTheDirectory() throws IOException {
+        Files.writeString(directory.resolve("format"), "format=6\nlowest_reader=6\n");
+
+        StoreFormat.enter(directory);
+
+        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
     }
 
     @Test
@@ -36,7 +45,7 @@ class StoreFormatTest {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("has format 9")
                 .hasMessageContaining("format 8 and later")
-                .hasMessageContaining("this build has format 6");
+                .hasMessageContaining("this build has format 7");
         assertThat(text()).startsWith("format=9");
     }
 

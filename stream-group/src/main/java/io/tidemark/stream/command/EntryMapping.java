@@ -29,7 +29,7 @@ import java.util.List;
 final class EntryMapping {
     private static final List<FrameOperation.Erase> ERASE_NUMBERS =
             List.of(FrameOperation.Erase.OVERWRITE, FrameOperation.Erase.UNLINK);
-    private static final List<Rules> RULES_NUMBERS = List.of(Rules.UP_TO_FORMAT_5, Rules.FORMAT_6);
+    private static final List<Rules> RULES_NUMBERS = List.of(Rules.UP_TO_FORMAT_5, Rules.FORMAT_6, Rules.FORMAT_7);
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
     private EntryMapping() {}

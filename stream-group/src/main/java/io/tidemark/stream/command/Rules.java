@@ -10,7 +10,8 @@ import io.tidemark.raft.FeatureLevels;
 public enum Rules {
     /** Of entries that name none. */
     UP_TO_FORMAT_5(1),
-    FORMAT_6(6);
+    FORMAT_6(6),
+    FORMAT_7(7);
 
     private static final Rules[] ALL = values();
 

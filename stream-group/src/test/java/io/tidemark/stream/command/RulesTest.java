@@ -15,6 +15,13 @@ final class RulesTest {
     }
 
     @Test
+    void theRulesOfFormat7WaitForTheClustersLevel() {
+        assertThat(rules(FeatureLevels.BUILD.inUse(0))).isEqualTo(Rules.FORMAT_6);
+        assertThat(rules(FeatureLevels.BUILD.inUse(6))).isEqualTo(Rules.FORMAT_6);
+        assertThat(rules(FeatureLevels.BUILD.inUse(7))).isEqualTo(Rules.FORMAT_7);
+    }
+
+    @Test
     void repairsDoNotWaitForTheLevelOfAClusterThatWasUpgradedAtOnce() {
         for (int stored = 0; stored <= 5; stored++) {
             assertThat(rules(FeatureLevels.BUILD.inUse(stored))).isGreaterThanOrEqualTo(Rules.FORMAT_6);
