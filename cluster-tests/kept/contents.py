@@ -1,10 +1,13 @@
 """What `cluster-tests/stored write` stores: of each feature that leaves something of its own in a store directory, a little.
 
-Nothing in it changes by itself within ten years. USES says what has to work with it afterwards; each step is a map:
+Nothing in it changes by itself within ten years, except the streams whose names begin with LIVE: only their configs are
+compared. USES says what has to work with it afterwards; each step is a map:
 
   publish, headers, payload   a publish; `gives` are fields of its acknowledgement
   next, of                    a pull of one message from a consumer, which is then acked; `gives` is the payload
   message, in                 a stored message, as soon as it is there; `gives` is the payload
+  new, in                     the next message that is stored on a subject; `gives` is the payload
+  create                      creates a stream with this config; `gives` is its name
 
 See https://github.com/nats-io/nats-architecture-and-design for what the headers mean.
 """
@@ -35,6 +38,10 @@ def fill(client, replicas):
     ends(client, stream)
     origins(client, stream)
     neighbours(client, stream, consumer)
+    schedules(client, stream)
+    unfinished(client, stream, consumer)
+    copies(client, stream)
+    scaled(client, stream, consumer, replicas)
 
 
 def messages(client, stream, consumer):
@@ -172,6 +179,70 @@ def neighbours(client, stream, consumer):
     client.message("GIVEN-UP", 1)
 
 
+def schedules(client, stream):
+    """Cron schedules that fire every second, in each kind of time zone."""
+    stream("LIVE-CRON", ["cron.>"], allow_msg_schedules=True, allow_msg_ttl=True, max_msgs_per_subject=1)
+    for name, zone in (("region", "Europe/Berlin"), ("offset", "+05:45"), ("local", "Local"), ("none", None)):
+        headers = {"Nats-Schedule": "* * * * * *", "Nats-Schedule-Target": f"cron.tick.{name}"}
+        client.store(f"cron.plan.{name}", name, headers | ({"Nats-Schedule-Time-Zone": zone} if zone else {}))
+    client.store("cron.gauge", "sampled")
+    client.store("cron.plan.sample", "", {
+        "Nats-Schedule": "* * * * * *", "Nats-Schedule-Time-Zone": "America/New_York", "Nats-Schedule-Source": "cron.gauge",
+        "Nats-Schedule-Target": "cron.tick.sample", "Nats-Schedule-TTL": "1h", "Nats-Schedule-Rollup": "sub"})
+    client.store("cron.plan.yearly", "yearly", {
+        "Nats-Schedule": "@yearly", "Nats-Schedule-Time-Zone": "Asia/Tokyo", "Nats-Schedule-Target": "cron.tick.yearly"})
+
+
+def unfinished(client, stream, consumer):
+    """Work in progress: redeliveries, a dead letter that waits for its stream, and a batch without a commit."""
+    stream("RETRIED", ["retried.*"], description="Gr\u00fc\u00dfe \U0001f30a", allow_atomic=True)
+    for i in range(6):
+        client.store(f"retried.{i}", f"try {i}")
+    consumer("RETRIED", "again", max_deliver=2)
+    client.ack(client.pull("RETRIED", "again", 1)[0], "-NAK")
+    client.ack(client.pull("RETRIED", "again", 1)[0], "-NAK")
+    client.ack(client.pull("RETRIED", "again", 1)[0], "-NAK")
+    client.pull("RETRIED", "again", 1)
+    client.ack(client.pull("RETRIED", "again", 1)[0], f'-NAK {{"delay": {YEARS}}}')
+    consumer("RETRIED", "overflow", priority_groups=["rest"], priority_policy="overflow", sample_freq="100%", headers_only=True)
+    consumer("RETRIED", "not-durable", durable_name="", inactive_threshold=YEARS)
+    stream("LATER", ["later"])
+    consumer("RETRIED", "waits", metadata={"tidemark.dead-letters": "LATER"})
+    client.api("STREAM.DELETE.LATER")
+    client.ack(client.pull("RETRIED", "waits", 1)[0], "+TERM")
+    client.request("retried.0", b"never committed", [("Nats-Batch-Id", "open"), ("Nats-Batch-Sequence", "1")])
+
+
+def copies(client, stream):
+    """A mirror of a work queue, which has a consumer there, and the sum of counters."""
+    stream("QUEUE", ["queue"], retention="workqueue")
+    stream("QUEUE-COPY", [], mirror={"name": "QUEUE"}, mirror_direct=True)
+    for i in range(3):
+        client.store("queue", f"queued {i}")
+    client.message("QUEUE-COPY", 3)
+    while client.api("STREAM.INFO.QUEUE")["state"]["messages"]:
+        time.sleep(0.1)
+
+    stream("VISITS", ["visits.*"], allow_msg_counter=True)
+    stream("ALL-VISITS", [], allow_msg_counter=True, sources=[{"name": "VISITS"}])
+    client.store("visits.home", "", {"Nats-Incr": "+7"})
+    client.message("ALL-VISITS", 1)
+
+
+def scaled(client, stream, consumer, replicas):
+    """Streams of one replica that share groups; the last one leaves its group to get all replicas."""
+    for number in range(5):
+        stream(f"SOLO{number}", [f"solo.{number}"], num_replicas=1)
+        for i in range(4):
+            client.store(f"solo.{number}", f"{i} of solo {number}")
+    consumer("SOLO4", "along")
+    client.ack(client.pull("SOLO4", "along", 1)[0])
+    client.api("STREAM.UPDATE.SOLO4", client.api("STREAM.INFO.SOLO4")["config"] | {"num_replicas": replicas})
+    while sum(peer["current"] for peer in client.api("STREAM.INFO.SOLO4").get("cluster", {}).get("replicas", [])) < replicas - 1:
+        time.sleep(0.1)
+    client.store("solo.4", "4 of solo 4")
+
+
 USES = [
     {"publish": "many.0.1", "payload": "12 of 0", "gives": {"seq": 13}},
     {"publish": "many.3.1", "payload": "12 of 3", "gives": {"seq": 13}},
@@ -189,4 +260,15 @@ USES = [
     {"message": 6, "in": "TAKEN", "gives": "origin 10"},
     {"publish": "together.1", "headers": {"Nats-Batch-Id": "one", "Nats-Batch-Sequence": "1", "Nats-Batch-Commit": "1"},
      "payload": "of one", "gives": {"seq": 4, "count": 1}},
+    *({"new": f"cron.tick.{name}", "in": "LIVE-CRON", "gives": name} for name in ("region", "offset", "local", "none")),
+    {"new": "cron.tick.sample", "in": "LIVE-CRON", "gives": "sampled"},
+    {"next": "RETRIED", "of": "again", "gives": "try 3"},
+    {"create": {"name": "LATER", "subjects": ["later"]}, "gives": "LATER"},
+    {"message": 1, "in": "LATER", "gives": "try 0"},
+    {"publish": "queue", "payload": "queued 3", "gives": {"seq": 4}},
+    {"message": 4, "in": "QUEUE-COPY", "gives": "queued 3"},
+    {"publish": "visits.home", "headers": {"Nats-Incr": "+1"}, "payload": "", "gives": {"val": "8"}},
+    {"message": 2, "in": "ALL-VISITS", "gives": '{"val":"8"}'},
+    {"publish": "solo.4", "payload": "5 of solo 4", "gives": {"seq": 6}},
+    {"next": "SOLO4", "of": "along", "gives": "1 of solo 4"},
 ]
