@@ -20,6 +20,11 @@
   [verdict name]
   (get-in verdict [name :count] 0))
 
+(defn alike?
+  "Whether replicas hold the same bytes at the same index, given what each says of its content."
+  [contents]
+  (boolean (and (seq contents) (every? :checksum (vals contents)) (apply = (vals contents)))))
+
 (defn compose
   "Each checker's verdict, by its name. What a checker throws is a verdict too: unknown."
   [checkers]

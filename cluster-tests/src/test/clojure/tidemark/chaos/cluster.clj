@@ -7,6 +7,7 @@
             [tidemark.chaos.disk :as disk]
             [tidemark.chaos.nats :as nats]
             [tidemark.chaos.network :as network]
+            [tidemark.chaos.preload :as preload]
             [tidemark.chaos.shell :as shell])
   (:import (java.io File)
            (java.net InetAddress ServerSocket URI)
@@ -38,6 +39,7 @@
 (defn- configuration
   [name data [client monitor cluster raft] routes admin?]
   (string/join "\n" [(str "server_name: " name)
+                     (str "server_tags: [" name "]")
                      (str "listen: " client)
                      (str "http: \"" monitor "\"")
                      (str "jetstream { store_dir: \"" data "\" }")
@@ -50,11 +52,11 @@
 
 (defn- node
   "A node in a directory of its own."
-  [{:keys [directory network disks? sync-breaker routes first-program]} name place [client monitor :as listeners]]
+  [{:keys [directory network disks? library routes first-program java-homes]} name place [client monitor :as listeners]]
   (let [home (doto (io/file directory place) .mkdirs)
         data (doto (io/file home "data") .mkdirs)
         config (io/file home "node.conf")
-        syncs (io/file home "syncs")
+        switches (io/file home "switches")
         disk (when disks? (disk/open! (io/file home "disk.ext4") data))]
     (spit config (configuration name data listeners routes (nil? first-program)))
     {:name name
@@ -66,23 +68,27 @@
      :data data
      :log (io/file home "log")
      :disk disk
-     :syncs syncs
-     :environment (if sync-breaker {"LD_PRELOAD" (str sync-breaker) "SYNCS" (str syncs)} {})
+     :switches (when library (preload/switches switches))
+     :environment (merge (when library (preload/environment library switches))
+                         (when-let [home (java-homes name)] {"JAVA_HOME" home}))
      :enter (if network (network/enter network name) [])}))
 
 (defn make
   "Describes a cluster of :count nodes in a directory; nothing runs yet. The network is the name given to
-  cluster-tests/network, nil for loopback. With a :sync-breaker (see tidemark.chaos.disk), the nodes' syncs can be broken.
-  Where another :program runs at first, `renew!` changes to this one."
-  [{:keys [program first-program network disks? sync-breaker count] :as options}]
+  cluster-tests/network, nil for loopback. With a :library (see tidemark.chaos.preload), the nodes' syncs and clocks can be
+  broken. The nodes take the homes of :javas in turn. If a :first-program is given, `renew!` changes from that to the :program."
+  [{:keys [program first-program network disks? library javas count] :as options}]
   (let [where (listeners network count 0)
-        options (assoc options :routes (for [[_ _ cluster] where] (str "nats://" cluster)))
-        names (map #(str "n" %) (range 1 (inc count)))]
+        names (map #(str "n" %) (range 1 (inc count)))
+        options (assoc options
+                       :routes (for [[_ _ cluster] where] (str "nats://" cluster))
+                       :java-homes (zipmap names (cycle javas)))]
     {:program (atom (str (or first-program program)))
      :newest (str program)
      :network network
      :disks? disks?
-     :breakable? (some? sync-breaker)
+     :breakable? (some? library)
+     :javas javas
      :processes (atom {})
      :options options
      :nodes (into (sorted-map)
@@ -141,7 +147,7 @@
   "kill -9 of some nodes, all at once; waits until they are gone."
   [cluster places]
   (run! #(.destroyForcibly ^Process %) (keep #(process cluster %) places))
-  (await-gone! cluster places 30))
+  (await-gone! cluster places (await/patient 30)))
 
 (defn renew!
   "From now on nodes start with the newest program."
@@ -153,22 +159,17 @@
   [cluster name signal]
   (shell/run! "kill" "-s" signal (.pid (process cluster name))))
 
-(defn break-syncs!
-  "From now on a node's syncs do nothing, or fail where what is E."
-  [{:keys [^File syncs]} what]
-  (let [written (File. (str syncs ".new"))]
-    (spit written what)
-    (.renameTo written syncs)))
-
-(defn mend-syncs!
-  [{:keys [^File syncs]}]
-  (io/delete-file syncs true))
+(defn limit-descriptors!
+  "From now on a node can have so many file descriptors; with nil, as many as the system lets it."
+  [cluster name limit]
+  (let [prlimit (partial shell/run! "prlimit" "--pid" (.pid (process cluster name)))]
+    (prlimit (str "--nofile=" (or limit (string/trim (prlimit "--nofile" "--output=HARD" "--noheadings" "--raw"))) ":"))))
 
 (defn stop!
   "Ends some nodes with a signal, all at once, and waits until they are gone."
   [cluster names signal]
   (run! #(signal! cluster % signal) names)
-  (await-gone! cluster names stop-seconds))
+  (await-gone! cluster names (await/patient stop-seconds)))
 
 (def ^:private http
   (delay (-> (HttpClient/newBuilder) (.connectTimeout (Duration/ofMillis 500)) .build)))
@@ -177,7 +178,7 @@
   "A monitoring page of a node; throws unless there is an answer at once."
   [{:keys [monitor]} path]
   (let [request (-> (HttpRequest/newBuilder (URI. (str monitor path)))
-                    (.timeout (Duration/ofSeconds 5))
+                    (.timeout (Duration/ofSeconds (await/patient 5)))
                     .build)
         response (.send ^HttpClient @http request (HttpResponse$BodyHandlers/ofString))]
     (if (= 200 (.statusCode response))
@@ -195,6 +196,31 @@
   (let [{:keys [leader term peers]} (get (groups node (str "?group=" stream)) (keyword stream))]
     {:leader (:name (get peers (keyword leader)))
      :term term}))
+
+(defn contents
+  "What these nodes hold of a stream's group, by name: the index up to which each has applied, and a checksum. Throws unless all
+  have applied the same."
+  [cluster names stream]
+  (let [contents (into (sorted-map)
+                       (for [{:keys [name] :as node} (nodes cluster names)]
+                         [name (:content (get (groups node (str "?content=true&group=" stream)) (keyword stream)))]))]
+    (if (apply = (map :index (vals contents)))
+      contents
+      (throw (ex-info "replicas have applied different indexes" contents)))))
+
+(defn store-format
+  "The format of a node's directory: the newest feature level of the build that ran on it last."
+  [{:keys [data]}]
+  (parse-long (second (re-find #"(?m)^format=(\d+)" (slurp (io/file data "jetstream" "format"))))))
+
+(defn raised-level
+  "The highest feature level to which a node says that it has raised the cluster; nil if none does."
+  [cluster]
+  (->> (nodes cluster)
+       (mapcat #(re-seq #"the cluster has feature level (\d+) now" (slurp (:log %))))
+       (map (comp parse-long second))
+       sort
+       last))
 
 (defn healthy?
   [node]

@@ -78,15 +78,6 @@ for mount in sys.argv[1:]:
   [{:keys [at]}]
   (shell/run "fsfreeze" "-u" at))
 
-(defn sync-breaker
-  "Compiles a library that breaks a node's syncs while a file says so, see nosync.c; nil where there is no compiler."
-  [directory]
-  (let [source (io/file directory "nosync.c")
-        library (io/file directory "nosync.so")]
-    (spit source (slurp (io/resource "tidemark/chaos/nosync.c")))
-    (when (await/attempt #(shell/run! "cc" "-shared" "-fPIC" "-O1" "-o" library source))
-      library)))
-
 (defn permitted?
   "Whether images can be mounted here and their power cut."
   [directory]

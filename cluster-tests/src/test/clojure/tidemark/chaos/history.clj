@@ -1,13 +1,17 @@
 (ns tidemark.chaos.history
   "What happened, in Jepsen's form: one map per event with :process, :type (:invoke, :ok, :fail, :info), :f, :value,
   :time (nanoseconds since the test began) and :index. Our own keys beside those: :node, where the process is connected,
-  and :error. A process whose call has an unknown outcome never appears again; its thread goes on as another one.
+  :stream and :error. A process whose call has an unknown outcome never appears again; its thread goes on as another one.
 
   On disk it is EDN, one event a line."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io])
   (:import (java.io PushbackReader)
            (java.util ArrayList)))
+
+(def writes
+  "The functions that store a message in a stream under test."
+  #{:add :publish :enqueue :write})
 
 (defn recorder
   "Takes events, from any thread."
@@ -36,6 +40,16 @@
   "Whether an event is a client's, not a fault's."
   [event]
   (integer? (:process event)))
+
+(defn streams
+  "The names of the streams in a history."
+  [history]
+  (sort (distinct (keep :stream history))))
+
+(defn of-stream
+  "The events of one stream, and those that concern all."
+  [history stream]
+  (filterv #(= stream (:stream % stream)) history))
 
 (defn calls
   "The clients' calls, in the order of their invocations: what was invoked, with the :outcome's event (none: the history

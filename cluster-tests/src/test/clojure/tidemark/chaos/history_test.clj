@@ -29,3 +29,8 @@
     (let [events (history/events recorder)]
       (is (= (range 800) (map :index events)))
       (is (apply <= (map :time events))))))
+
+(deftest the-history-of-a-stream-has-its-events-and-the-faults
+  (let [events [{:f :add :stream "A"} {:f :strike} {:f :add :stream "B"}]]
+    (is (= ["A" "B"] (history/streams events)))
+    (is (= (rest events) (history/of-stream events "B")))))

@@ -4,10 +4,10 @@
   (:require [clojure.string :as string]
             [tidemark.chaos.await :as await]
             [tidemark.chaos.checker :as checker]
+            [tidemark.chaos.faults :as faults]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.nemesis :as nemesis]))
 
-(def ^:private writes #{:add :publish :enqueue :write})
 (def ^:private grace-nanos 1000000000)
 
 (defn- seconds
@@ -25,14 +25,16 @@
             :lifted (at :lifted)
             :lift (at :lift)
             :writing (at :writing)
+            :serving (at :serving)
             :current (at :current)
             :ended (at :stop)
+            :level (:value (last (filter #(= :level (:f %)) events)))
             :leaders (filter #(= :leader (:f %)) events)})))
 
 (defn- ack-times
   "When writes were acked on a node."
   [calls node]
-  (for [call (history/of calls writes #{:ok})
+  (for [call (history/of calls history/writes #{:ok})
         :when (= node (:node call))]
     (:time (:outcome call))))
 
@@ -58,7 +60,7 @@
   "The writes on these nodes that weren't acked, by what they said."
   [calls nodes from]
   (frequencies
-   (for [call (history/of calls writes #{:fail :info})
+   (for [call (history/of calls history/writes #{:fail :info})
          :when (and (some #{(:node call)} nodes)
                     (< from (:time (or (:outcome call) call))))]
      (str (:node call) " " (name (:f call)) ": " (:error (:outcome call) "no end")))))
@@ -75,22 +77,27 @@
      :errors (when (seq survivors) (errors calls survivors struck))
      :back (when writing (seconds (- writing lifted)))
      :current (when current (seconds (- current lifted)))
-     :acked (count (history/of calls writes #{:ok}))}))
+     :acked (count (history/of calls history/writes #{:ok}))}))
 
-(defn- full?
-  "Whether a history's fault is a full disk."
-  [{:keys [fault]}]
-  (= :full (:kind (nemesis/fault fault))))
+(defn- struck-by
+  "The nodes that parts of these kinds have struck."
+  [{:keys [parts]} kinds]
+  (set (mapcat :nodes (filter (comp kinds :kind) parts))))
+
+(defn- only-full?
+  "Whether a history's fault is full disks, and nothing else."
+  [{:keys [parts]}]
+  (= [:full] (map :kind parts)))
 
 (defn check-fullness
   "Judges whether a full disk is an answer: writes are refused, not left waiting, while reads and acks go on."
   [history]
   (let [{:keys [struck lift] :as story} (story history)
-        during (when (full? story)
+        during (when (only-full? story)
                  (filter #(< (+ struck grace-nanos) (:time %) lift) (history/calls history)))]
     (checker/verdict
-     (if (full? story)
-       {:unanswered (map #(select-keys % [:f :node :index]) (history/of during writes #{:info}))
+     (if (only-full? story)
+       {:unanswered (map #(select-keys % [:f :node :index]) (history/of during history/writes #{:info}))
         :reads (when (empty? (history/of during #{:last :read} #{:ok})) [:none])
         :acks (when (empty? (history/of during #{:ack :pull} #{:ok})) [:none])}
        {}))))
@@ -106,13 +113,26 @@
      (cond
        (empty? survivors)
        {}
-       (full? story)
+       (seq (struck-by story #{:full}))
        {:errors (remove #(string/includes? (key %) "insufficient resources") errors)}
        :else
-       {:gap (when (< (* @await/patience nemesis/gap-seconds) gap) [gap])
+       {:gap (when (< (await/patient nemesis/gap-seconds) gap) [gap])
         :errors errors
         :deliveries (when (empty? delivered) [:none])})
      :gap-seconds gap)))
+
+(defn check-majority
+  "Judges whether the nodes that ran acknowledged writes while the fault lasted, if the fault asks for that."
+  [history]
+  (let [{:keys [fault serving]} (story history)]
+    (checker/verdict {:serving (when (and (:serves (faults/named fault)) (not serving)) [:never])})))
+
+(defn check-level
+  "Judges whether a rolling upgrade has ended at the feature level of the new build."
+  [history]
+  (let [{{:keys [wanted reached] :as level} :level, :as story} (story history)]
+    (checker/verdict {:level (when (and (seq (struck-by story #{:rolling-upgrade})) (not (and level (= wanted reached))))
+                               [(or level :unknown)])})))
 
 (defn check-recovery
   "Judges whether all nodes took writes again and all replicas were current in time."
@@ -121,27 +141,24 @@
         {:keys [back current]} (effects history)]
     (checker/verdict {:writing (when-not back [:never])
                       :current (when-not current [:never])}
-                     :bound-seconds (:back (nemesis/fault fault)))))
+                     :bound-seconds (:back (faults/named fault)))))
 
 (defn check-isolation
   "Judges whether those who were cut off from the majority acked no write that began since."
   [history]
-  (let [{:keys [fault victims complete lift]} (story history)
-        cut? (#{:cut :mute :deaf} (:kind (nemesis/fault fault)))]
+  (let [{:keys [complete lift] :as story} (story history)
+        cut-off (struck-by story #{:cut :mute :deaf})]
     (checker/verdict
-     {:acks (when cut?
-              (for [call (history/of (history/calls history) writes #{:ok})
-                    :when (and (some #{(:node call)} victims)
-                               (< complete (:time call))
-                               (< (:time (:outcome call)) lift))]
-                (select-keys call [:f :value :node :index])))})))
+     {:acks (for [call (history/of (history/calls history) history/writes #{:ok})
+                  :when (and (cut-off (:node call))
+                             (< complete (:time call))
+                             (< (:time (:outcome call)) lift))]
+              (select-keys call [:f :value :node :index]))})))
 
 (defn check-replicas
   "Judges whether all replicas hold the same bytes at the same index."
   [history]
-  (let [{:keys [victims survivors]} (story history)
-        contents (history/answer (last (history/of (history/calls history) #{:replicas} #{:ok})))]
-    (checker/verdict {:different (when-not (and (= (count (concat victims survivors)) (count contents))
-                                                (every? :checksum (vals contents))
-                                                (apply = (vals contents)))
-                                   [(or contents :unknown)])})))
+  (let [read (last (history/of (history/calls history) #{:replicas}))
+        contents (history/answer read)]
+    (checker/verdict {:different (when-not (and (= (count (:nodes (story history))) (count contents)) (checker/alike? contents))
+                                   [(or contents (:error (:outcome read)) :unknown)])})))

@@ -1,7 +1,7 @@
 (ns tidemark.chaos.measure-test
   (:require [clojure.test :refer [deftest is]]
+            [tidemark.chaos.faults :as faults]
             [tidemark.chaos.measure :as measure]
-            [tidemark.chaos.nemesis :as nemesis]
             [tidemark.chaos.table :as table]
             [tidemark.chaos.told :as told]))
 
@@ -9,7 +9,10 @@
   "A leader, n1, that is struck from 10 s to 15 s; n2 and n3 are left. Calls come between."
   [fault & between]
   (concat [(told/fault :leader {:leader "n1" :term 3 :by "n2"} 9)
-           (told/fault :strike {:fault fault :victims ["n1"] :survivors ["n2" "n3"] :leader "n1"} 10)
+           (told/fault :strike {:fault fault :nodes ["n1" "n2" "n3"] :victims ["n1"] :survivors ["n2" "n3"] :leader "n1"
+                                :parts (map #(hash-map :kind (:kind %) :nodes [(if (= :follower (:whom %)) "n2" "n1")])
+                                            (:parts (faults/named fault)))}
+                       10)
            (told/fault :struck nil 10)
            (told/fault :leader {:leader "n1" :term 3 :by "n3"} 10.1)
            (told/fault :leader {:leader "n2" :term 4 :by "n3"} 11)]
@@ -69,6 +72,22 @@
   (is (false? (:valid? (measure/check-isolation (told/history (story "cut-leader" (write "n1" 13)))))))
   (is (true? (:valid? (measure/check-isolation (told/history (story "kill-leader" (write "n1" 13)))))) "that was killed, not cut off"))
 
+(deftest of-two-faults-only-the-cut-isolates
+  (is (false? (:valid? (measure/check-isolation (told/history (story "slow+cut" (write "n2" 13)))))))
+  (is (true? (:valid? (measure/check-isolation (told/history (story "slow+cut" (write "n1" 13))))))))
+
+(deftest a-majority-that-does-not-serve-during-the-fault-is-found
+  (is (true? (:valid? (measure/check-majority (told/history (story "slow-election" (told/fault :serving nil 14)))))))
+  (is (false? (:valid? (measure/check-majority (told/history (story "slow-election"))))))
+  (is (true? (:valid? (measure/check-majority good))) "not every fault asks for it"))
+
+(deftest an-upgrade-that-stays-at-the-old-level-is-found
+  (let [valid? #(:valid? (measure/check-level (told/history (apply story "rolling-upgrade" %&))))]
+    (is (true? (valid? (told/fault :level {:before 6 :wanted 7 :reached 7} 14))))
+    (is (false? (valid? (told/fault :level {:before 6 :wanted 7 :reached 6} 14))))
+    (is (false? (valid?)) "or at none that is known")
+    (is (true? (:valid? (measure/check-level good))))))
+
 (deftest a-cluster-that-does-not-recover-is-found
   (let [history (remove #(= :current (:f %)) good)]
     (is (false? (:valid? (measure/check-recovery history))))))
@@ -81,7 +100,7 @@
     (is (false? (:valid? (measure/check-replicas (contents nil nil nil)))) "or aren't known")))
 
 (deftest a-row-counts-what-was-found
-  (let [row (table/row (nemesis/fault "cut-leader") good {:set {:valid? false, :lost {:count 3}} :ids {:valid? true}})]
+  (let [row (table/row (faults/named "cut-leader") "CUT_LEADER_OWN" good {:set {:valid? false, :lost {:count 3}} :ids {:valid? true}})]
     (is (= (count table/columns) (count row)))
     (is (= "3" (nth row (.indexOf table/columns "lost"))))
     (is (= "FAILED: set" (last row)))))

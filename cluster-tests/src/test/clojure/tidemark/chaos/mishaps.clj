@@ -6,8 +6,11 @@
             [tidemark.chaos.await :as await]
             [tidemark.chaos.cluster :as cluster]
             [tidemark.chaos.disk :as disk]
+            [tidemark.chaos.groups :as groups]
             [tidemark.chaos.nats :as nats]
-            [tidemark.chaos.network :as network])
+            [tidemark.chaos.network :as network]
+            [tidemark.chaos.preload :as preload]
+            [tidemark.chaos.workload.many :as many])
   (:import (java.util.concurrent Executors)))
 
 (defmulti missing
@@ -25,6 +28,8 @@
 (defmethod missing :default [_ _] nil)
 
 (defmethod lift! :default [_ _ _] nil)
+
+(defmethod strike! :wait [_ _ _] nil)
 
 ;; ---- Processes
 
@@ -44,12 +49,74 @@
   (cluster/renew! cluster))
 (defmethod lift! :upgrade [_ context struck] (start! context struck))
 
-(defmethod strike! :roll
-  [{:keys [signal back]} {:keys [cluster whole?] :as context} _]
+(defn- restart!
+  [{:keys [signal back] :or {signal "TERM"}} {:keys [cluster whole?] :as context} name]
+  (cluster/stop! cluster [name] signal)
+  (start! context [name])
+  (await/until! (str "the cluster is whole after the restart of " name) back whole?))
+
+(doseq [kind [:roll :restart]]
+  (defmethod strike! kind [part context struck] (run! #(restart! part context %) struck)))
+
+(defn- lead!
+  "Has a node lead all streams, and waits until it has stored writes from all nodes."
+  [{:keys [back]} {:keys [streams connection writing?]} name]
+  (run! #(groups/lead! (connection) % name) streams)
+  (await/until! (str "writes are acked while " name " leads") back (writing?)))
+
+(defmethod strike! :lead [part context [name]] (lead! part context name))
+
+;; While the builds are mixed, each of them leads the other.
+(defmethod missing :rolling-upgrade [_ {:keys [program newest]}]
+  (when (= @program newest) "no other build runs, see --from"))
+(defmethod strike! :rolling-upgrade
+  [{:keys [back] :as part} {:keys [cluster note] :as context} struck]
+  (let [store-format #(cluster/store-format (first (cluster/nodes cluster)))
+        before (store-format)]
+    (cluster/renew! cluster)
+    (doseq [[name still-old] (partition-all 2 1 struck)]
+      (restart! part context name)
+      (when still-old
+        (lead! part context name)
+        (lead! part context still-old)))
+    (let [wanted (store-format)
+          level #(or (cluster/raised-level cluster) before)]
+      (await/until back #(= wanted (level)))
+      (note :level {:before before :wanted wanted :reached (level)})
+      (println "   feature level" before "before, and" (level) "now"))))
+
+(defmethod strike! :descriptors [_ {:keys [cluster]} struck] (run! #(cluster/limit-descriptors! cluster % 3) struck))
+(defmethod lift! :descriptors [_ {:keys [cluster]} struck] (run! #(cluster/limit-descriptors! cluster % nil) struck))
+
+;; ---- Time
+
+(doseq [kind [:clock :slow :sync-errors]]
+  (defmethod missing kind [_ {:keys [breakable?]}]
+    (when-not breakable? "there is no C compiler")))
+
+(defmethod strike! :clock [{:keys [offset]} {:keys [cluster]} struck]
+  (run! #(preload/offset-clock! % offset) (cluster/nodes cluster struck)))
+(defmethod lift! :clock [_ {:keys [cluster]} struck]
+  (run! #(preload/offset-clock! % 0) (cluster/nodes cluster struck)))
+
+(def ^:private young-zone
+  "Known since the zone data 2025b."
+  "America/Coyhaique")
+
+(defn- schedule!
+  "Publishes a schedule that is never due during a test. A refusal is as good as an ack, as long as all replicas agree."
+  [connection stream name]
+  (nats/request connection (str stream ".schedule." name)
+                {"Nats-Schedule" "0 0 12 29 2 *" "Nats-Schedule-Target" (str stream ".due") "Nats-Schedule-Time-Zone" young-zone}
+                "" (await/patient 5000)))
+
+(defmethod missing :time-zones [_ {:keys [javas nodes]}]
+  (when-not (and (next javas) (next nodes)) "there is one Java, see --java"))
+(defmethod strike! :time-zones
+  [part {:keys [cluster streams connections] :as context} _]
   (doseq [name (keys (:nodes cluster))]
-    (cluster/stop! cluster [name] signal)
-    (start! context [name])
-    (await/until! (str "the cluster is whole after the restart of " name) back whole?)))
+    (lead! part context name)
+    (run! #(schedule! (connections name) % name) streams)))
 
 ;; ---- The network
 
@@ -88,7 +155,7 @@
   [{:keys [cluster] :as context} struck]
   (disk/cut-power! (disks context struck))
   (cluster/kill! cluster struck)
-  (run! cluster/mend-syncs! (cluster/nodes cluster struck))
+  (run! #(preload/set-syncs! % :work) (cluster/nodes cluster struck))
   (disk/restore-power! (disks context struck)))
 
 (defmethod strike! :power [_ context struck] (cut-power! context struck))
@@ -109,12 +176,15 @@
 (defmethod strike! :stall [_ context struck] (run! disk/freeze! (disks context struck)))
 (defmethod lift! :stall [_ context struck] (run! disk/thaw! (disks context struck)))
 
-(defmethod missing :sync-errors [_ {:keys [breakable?]}]
-  (when-not breakable? "there is no C compiler"))
 (defmethod strike! :sync-errors [_ {:keys [cluster]} struck]
-  (run! #(cluster/break-syncs! % "E") (cluster/nodes cluster struck)))
+  (run! #(preload/set-syncs! % :fail) (cluster/nodes cluster struck)))
 (defmethod lift! :sync-errors [_ {:keys [cluster]} struck]
-  (run! cluster/mend-syncs! (cluster/nodes cluster struck)))
+  (run! #(preload/set-syncs! % :work) (cluster/nodes cluster struck)))
+
+(defmethod strike! :slow [{:keys [millis]} {:keys [cluster]} struck]
+  (run! #(preload/delay-syncs! % millis) (cluster/nodes cluster struck)))
+(defmethod lift! :slow [_ {:keys [cluster]} struck]
+  (run! #(preload/delay-syncs! % 0) (cluster/nodes cluster struck)))
 
 (defn- wipe!
   [^java.io.File directory]
@@ -148,22 +218,24 @@
 
 (defn- replace!
   "Kills a node, has an empty one of another name join, and removes the dead one; waits until the new one has its replica."
-  [{:keys [back]} {:keys [cluster stream replicas connection]} struck dead fresh]
+  [{:keys [back]} {:keys [cluster streams replicas connection]} struck dead fresh]
   (cluster/kill! cluster [(:place dead)])
   (wipe! (:data fresh))
   (cluster/start-node! cluster fresh)
   (await/until! (str (:name fresh) " has joined") back #(cluster/healthy? fresh))
   (let [admin (nats/connect (:admin-url (first (remove (comp (set struck) :name) (cluster/nodes cluster)))))]
     (try
-      (nats/api admin "SERVER.REMOVE" (nats/json {:peer (:name dead)}) 15000)
+      (nats/api admin "SERVER.REMOVE" (nats/json {:peer (:name dead)}) (await/patient 15000))
       (finally (nats/close! admin))))
   (await/until! (str (:name fresh) " has the replica of " (:name dead)) back
-                #(let [followers (nats/followers (connection) stream)]
-                   (and (= (dec replicas) (count followers))
-                        (every? :current followers)
-                        (not-any? (comp #{(:name dead)} :name) followers)
-                        (every? (comp #{replicas} :size) (vals (cluster/groups fresh)))
-                        (cluster/healthy? fresh)))))
+                (fn []
+                  (and (every? #(let [followers (nats/followers (connection) %)]
+                                  (and (= (dec replicas) (count followers))
+                                       (every? :current followers)
+                                       (not-any? (comp #{(:name dead)} :name) followers)))
+                               streams)
+                       (every? (comp #{replicas} :size) (vals (cluster/groups fresh)))
+                       (cluster/healthy? fresh)))))
 
 (defmethod missing :replace [_ {:keys [nodes]}]
   (cond
@@ -184,34 +256,41 @@
   (let [pool (Executors/newFixedThreadPool bulk-threads)
         payload (apply str (repeat bulk-bytes "x"))]
     (try
-      (run! deref (mapv (fn [_] (.submit pool ^Callable #(nats/publish connection (str stream ".bulk") {} payload 20000))) (range bulk-messages)))
+      (run! deref (mapv (fn [_] (.submit pool ^Callable #(nats/publish connection (str stream ".bulk") {} payload (await/patient 20000)))) (range bulk-messages)))
       (finally (.shutdown pool)))))
 
-(defn- bulk
-  [stream]
-  (str stream "_BULK"))
+(def ^:private bulk "BULK")
 
 ;; The others store so much meanwhile that their logs don't reach back to what the node had.
 (defmethod strike! :away
-  [_ {:keys [cluster stream replicas connection]} struck]
-  (nats/create-stream! (connection) (bulk stream) replicas)
+  [_ {:keys [cluster replicas connection]} struck]
+  (nats/create-stream! (connection) bulk replicas)
   (cluster/kill! cluster struck)
-  (publish-bulk! (connection) (bulk stream)))
+  (publish-bulk! (await/until! "a connection that is up" 5 #(doto (connection) (nats/followers bulk))) bulk))
 (defmethod lift! :away
-  [{:keys [back]} {:keys [stream connection current?] :as context} struck]
+  [{:keys [back]} {:keys [connection current?] :as context} struck]
   (start! context struck)
-  (await/until! "what was stored meanwhile is everywhere" back #(current? (bulk stream)))
-  (nats/api (connection) (str "STREAM.DELETE." (bulk stream)) "" 15000))
+  (await/until! "what was stored meanwhile is everywhere" back #(current? [bulk]))
+  (nats/delete-stream! (connection) bulk))
 
 (defn- set-replicas!
-  [{:keys [stream connection]} replicas]
-  (let [config (:config (nats/api (connection) (str "STREAM.INFO." stream) ""))]
-    (nats/api (connection) (str "STREAM.UPDATE." stream) (nats/json (assoc config :num_replicas replicas)) 15000)))
+  [connection stream replicas]
+  (let [config (:config (nats/api connection (str "STREAM.INFO." stream) ""))]
+    (nats/api connection (str "STREAM.UPDATE." stream) (nats/json (assoc config :num_replicas replicas)) (await/patient 15000))))
 
 (defmethod missing :replicas [_ {:keys [nodes]}]
   (when (= 1 (count nodes)) "there is one node"))
 (defmethod strike! :replicas
-  [{:keys [back]} {:keys [stream replicas connection] :as context} _]
+  [{:keys [back]} {:keys [streams replicas connection]} _]
   (doseq [wanted [1 replicas]]
-    (set-replicas! context wanted)
-    (await/until! (str wanted " replicas") back #(= (dec wanted) (count (nats/followers (connection) stream))))))
+    (run! #(set-replicas! (connection) % wanted) streams)
+    (doseq [stream streams]
+      (await/until! (str wanted " replicas of " stream) back #(= (dec wanted) (count (nats/followers (connection) stream)))))))
+
+(defmethod strike! :scale
+  [{:keys [back]} {:keys [connection]} _]
+  (run! deref (mapv (fn [stream]
+                      (future (await/until! (str "the update of " stream) back #(many/reshape! (connection) {:stream stream :replicas 3}))))
+                    many/streams))
+  (doseq [stream many/streams]
+    (await/until! (str "3 replicas of " stream) back #(= 3 (count (many/members (connection) stream))))))

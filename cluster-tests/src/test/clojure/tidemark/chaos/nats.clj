@@ -1,7 +1,8 @@
 (ns tidemark.chaos.nats
   "NATS and the JetStream API as data: requests whose failures are thrown as ex-infos that say whether the outcome is
   certain (:outcome :refused) or not (:outcome :unknown)."
-  (:import (io.nats.client Connection Connection$Status ErrorListener JetStreamStatusException Message Nats Options$Builder)
+  (:require [tidemark.chaos.await :as await])
+  (:import (io.nats.client Connection Connection$Status ErrorListener JetStreamStatusException Message Nats Options Options$Builder)
            (io.nats.client.impl Headers)
            (io.nats.client.support JsonParser JsonValue)
            (java.nio.charset StandardCharsets)
@@ -11,6 +12,9 @@
 (set! *warn-on-reflection* true)
 
 (def ^:private request-floor-millis 10000)
+(def ^:private look-millis 250)
+(def ^:private change-seconds 60)
+(def ^:private no-stream 10059)
 
 (defn connect
   "A connection to one node that comes back by itself, to that node only. Where it is down, nothing is kept to be sent
@@ -23,7 +27,7 @@
                     (.reconnectWait (Duration/ofMillis 100))
                     (.reconnectJitter (Duration/ofMillis 20))
                     (.reconnectBufferSize 0)
-                    (.connectionTimeout (Duration/ofSeconds 3))
+                    (.connectionTimeout (Duration/ofSeconds (await/patient 3)))
                     (.pingInterval (Duration/ofSeconds 60))
                     (.requestCleanupInterval (Duration/ofMillis request-floor-millis))
                     (.reportNoResponders)
@@ -31,11 +35,13 @@
                     (.build))))
 
 (defn travel
-  "A connection as a program makes it that knows all nodes and sets no options: it goes to another one when it loses its own."
+  "A connection as a program makes it that knows all nodes and sets no options: it goes to another one when it loses its own.
+  Only its timeout, which is that of requests too, grows with the patience."
   ^Connection [urls]
   (Nats/connect (-> (Options$Builder.)
                     (.servers (into-array String urls))
                     (.maxReconnects -1)
+                    (.connectionTimeout (.multipliedBy Options/DEFAULT_CONNECTION_TIMEOUT (await/patient 1)))
                     (.errorListener (reify ErrorListener))
                     (.build))))
 
@@ -46,6 +52,12 @@
 (defn connected?
   [^Connection connection]
   (= Connection$Status/CONNECTED (.getStatus connection)))
+
+(defn any-connected
+  "One of some connections that is up; throws if none is."
+  [connections]
+  (or (first (filter connected? connections))
+      (throw (ex-info "no node can be reached" {}))))
 
 (defn parse
   "JSON, as Clojure's maps with keywords, vectors, strings, numbers and booleans."
@@ -92,6 +104,17 @@
   [^Message message name]
   (some-> (.getHeaders message) (.getFirst name)))
 
+(defn- await-answer
+  "Waits no longer than the connection lasts."
+  [connection ^CompletableFuture answer millis]
+  (let [deadline (+ (await/now) (/ millis 1000))]
+    (loop []
+      (or (try (.get answer look-millis TimeUnit/MILLISECONDS)
+               (catch TimeoutException e
+                 (when (or (< deadline (await/now)) (not (connected? connection)))
+                   (throw e))))
+          (recur)))))
+
 (defn request
   "Sends a request and waits for its answer, a message."
   [^Connection connection ^String subject header-map body millis]
@@ -100,7 +123,7 @@
           (.requestWithTimeout connection subject (headers header-map) (bytes-of body) (Duration/ofMillis millis))
           (catch IllegalStateException e (throw (failure :refused "not connected" e))))]
     (try
-      (.get answer (+ millis 500) TimeUnit/MILLISECONDS)
+      (await-answer connection answer millis)
       (catch TimeoutException e (throw (failure :unknown "no answer" e)))
       (catch java.util.concurrent.CancellationException e (throw (failure :unknown "no answer" e)))
       (catch ExecutionException e
@@ -124,17 +147,30 @@
 
 (defn api
   "Asks the JetStream API, $JS.API.<what>."
-  ([connection what body] (api connection what body 5000))
+  ([connection what body] (api connection what body (await/patient 5000)))
   ([connection what body millis]
    (without-error (parse (text (request connection (str "$JS.API." what) {} body millis))))))
 
+(defn stream-config
+  "That of a stream of everything below its own name."
+  [stream replicas more]
+  (merge {:name stream :subjects [(str stream ".>")] :num_replicas replicas :storage "file" :retention "limits" :allow_direct true}
+         more))
+
 (defn create-stream!
-  "Makes a stream of everything below its own name."
-  [connection stream replicas]
-  (api connection
-       (str "STREAM.CREATE." stream)
-       (json {:name stream :subjects [(str stream ".>")] :num_replicas replicas :storage "file" :retention "limits"
-              :allow_direct true})))
+  "Creates a stream; asks until that is confirmed."
+  ([connection stream replicas] (create-stream! connection stream replicas {}))
+  ([connection stream replicas more]
+   (await/until! (str "stream " stream) change-seconds
+                 #(api connection (str "STREAM.CREATE." stream) (json (stream-config stream replicas more))))))
+
+(defn delete-stream!
+  "Deletes a stream; asks until that is confirmed, or the stream is gone."
+  [connection stream]
+  (await/until! (str "the deletion of " stream) change-seconds
+                #(try (api connection (str "STREAM.DELETE." stream) "")
+                      (catch clojure.lang.ExceptionInfo e
+                        (or (= no-stream (:code (ex-data e))) (throw e))))))
 
 (defn followers
   "What a stream's leader says of its other replicas."
@@ -178,13 +214,13 @@
      :attempt (Long/parseLong delivered)}))
 
 (defn stored
-  "Every message of a stream, in order: {:seq :subject :data}."
-  [connection stream]
+  "Every message of a stream, in order: {:seq :subject :data :millis}. The consumer that reads them gets some more config."
+  [connection stream more]
   (let [{:keys [messages]} (:state (api connection (str "STREAM.INFO." stream) ""))
         consumer (:name (api connection
                              (str "CONSUMER.CREATE." stream)
-                             (str "{\"stream_name\":\"" stream "\",\"config\":{\"ack_policy\":\"none\",\"deliver_policy\":\"all\","
-                                  "\"inactive_threshold\":60000000000}}")))
+                             (json {:stream_name stream
+                                    :config (merge {:ack_policy "none" :deliver_policy "all" :inactive_threshold 600000000000} more)})))
         found (volatile! [])]
     (loop [idle 0]
       (let [before (count @found)]
@@ -192,7 +228,8 @@
               (fn [^Message message]
                 (vswap! found conj {:seq (:seq (delivered message))
                                     :subject (.getSubject message)
-                                    :data (text message)})))
+                                    :data (text message)
+                                    :millis (-> message .metaData .timestamp .toInstant .toEpochMilli)})))
         (cond
           (>= (count @found) messages) @found
           (< idle 10) (recur (if (= before (count @found)) (inc idle) 0))

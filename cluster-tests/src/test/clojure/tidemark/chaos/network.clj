@@ -33,7 +33,7 @@
                 "lladdr" nobody "dev" "nodes" "nud" "permanent")))
 
 (defn heal!
-  "Undoes a cut."
+  "Undoes a cut; nothing for a direction that is open."
   [network pairs]
   (doseq [[from to] pairs]
-    (shell/run! "ip" "-n" (str network "-" from) "neigh" "del" (address (number to)) "dev" "nodes")))
+    (shell/run! "ip" "-n" (str network "-" from) "neigh" "flush" "to" (address (number to)) "dev" "nodes" "nud" "permanent")))

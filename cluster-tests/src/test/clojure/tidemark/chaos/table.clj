@@ -1,23 +1,24 @@
 (ns tidemark.chaos.table
-  "The report: a row for each fault."
+  "The report: a row for each fault and stream."
   (:require [clojure.string :as string]
             [tidemark.chaos.checker :as checker]
             [tidemark.chaos.measure :as measure]))
 
 (def columns
-  ["fault" "gap s" "election s" "errors" "acked" "lost" "doubled" "again" "current s" "verdict"])
+  ["fault" "group" "gap s" "election s" "errors" "acked" "lost" "doubled" "again" "current s" "verdict"])
 
 (defn- seconds
   [value]
   (if value (format "%.2f" (double value)) "–"))
 
 (defn row
-  "A fault's row, from its history and the verdicts on it."
-  [{:keys [title]} history verdicts]
+  "The row of a fault and a stream, from that stream's history and the verdicts on it."
+  [{:keys [title]} stream history verdicts]
   (let [{:keys [gap election errors current acked]} (measure/effects history)
         of #(reduce + (map (fn [verdict] (checker/found verdict %)) (vals verdicts)))
         failed (for [[name {:keys [valid?]}] verdicts :when (not (true? valid?))] (clojure.core/name name))]
     [title
+     (string/lower-case (last (string/split stream #"_")))
      (seconds gap)
      (seconds election)
      (if errors (str (reduce + (vals errors))) "–")

@@ -3,8 +3,10 @@
   (:require [clojure.test :refer [deftest is]]
             [tidemark.chaos.checker :as checker]
             [tidemark.chaos.told :as told]
+            [tidemark.chaos.workload.clock :as clock]
             [tidemark.chaos.workload.ids :as ids]
             [tidemark.chaos.workload.jobs :as jobs]
+            [tidemark.chaos.workload.many :as many]
             [tidemark.chaos.workload.register :as register]
             [tidemark.chaos.workload.set :as set]
             [tidemark.chaos.workload.travel :as travel]))
@@ -149,3 +151,74 @@
 
 (deftest travellers-complain-of-waiting
   (is (= #{:late} (wrong (travel/check (told/history (travelled 1 0.1 :ok) (travelled 2 1.5 :ok)))))))
+
+;; ---- clock
+
+(defn- stamped
+  "The ack of a publish under the id a, which took 100 ms."
+  [millis seq duplicate]
+  (told/call 0 :stamp {:id "a"} {:id "a" :seq seq :duplicate duplicate :from millis :to (+ millis 100)}))
+
+(defn- timed
+  "What the checker of clocks finds in some acks, if the stream holds messages with these timestamps, by sequence."
+  [stamps & acks]
+  (wrong (clock/check (told/history acks (told/call 99 :stored nil {:messages (for [[seq millis] stamps]
+                                                                                {:seq seq :subject "S.clock" :data "a" :millis millis})})))))
+
+(deftest time-is-right-when-stamps-are-true-and-the-window-ends
+  (is (= #{} (timed {1 10050, 2 13150} (stamped 10000 1 false) (stamped 12900 1 true) (stamped 13100 2 false))))
+  (is (= #{} (timed {1 7500} (stamped 10000 1 true))) "the original's ack was lost")
+  (is (= #{} (timed {}))))
+
+(deftest a-message-that-expired-early-is-found
+  (is (= #{:lost} (timed {} (stamped 10000 1 false)))))
+
+(deftest a-timestamp-far-from-the-true-time-is-found
+  (is (= #{:misdated} (timed {1 12200} (stamped 10000 1 false))))
+  (is (= #{:misdated} (timed {1 7900} (stamped 10000 1 false))))
+  (is (= #{:misdated} (timed {1 12200} (stamped 10000 1 true)))))
+
+(deftest a-duplicate-window-that-does-not-end-is-found
+  (is (= #{:window-too-long} (timed {1 10050} (stamped 10000 1 false) (stamped 15200 1 true)))))
+
+(deftest a-duplicate-window-that-ends-early-is-found
+  (is (= #{:window-too-short} (timed {1 10050, 2 10550} (stamped 10000 1 false) (stamped 10500 2 false)))))
+
+;; ---- many
+
+(def ^:private ballast
+  (for [seq (range 1 (inc many/ballast-messages))] [seq "ballast"]))
+
+(def ^:private put
+  (told/call 0 :put {:stream "A" :value 7} {:stream "A" :value 7 :seq 21}))
+
+(defn- kept
+  "Stream A as it was read at the end, with the checksums of its replicas."
+  [messages & checksums]
+  (told/call 99 :kept nil {:stream "A" :messages messages
+                           :replicas (zipmap ["n1" "n2" "n3"] (for [checksum checksums] {:index 9 :checksum checksum}))}))
+
+(defn- among-many
+  [& told]
+  (wrong (many/check (told/history told))))
+
+(deftest many-streams-are-valid-when-each-holds-what-it-acked
+  (is (= #{} (among-many put (told/call 1 :reshape {} {}) (kept (conj ballast [21 "7"]) 1 1 1))))
+  (is (= #{} (among-many))))
+
+(deftest one-of-many-streams-that-lost-something-is-found
+  (is (= #{:lost} (among-many put (kept ballast 1))))
+  (is (= #{:lost} (among-many put (kept (conj ballast [21 "8"]) 1))) "another value under its sequence")
+  (is (= #{:lost} (among-many put (kept [[21 "7"]] 1))) "what it began with"))
+
+(deftest one-of-many-streams-that-holds-something-twice-is-found
+  (is (= #{:duplicated} (among-many put (kept (conj ballast [21 "7"] [22 "7"]) 1)))))
+
+(deftest one-of-many-streams-whose-replicas-differ-is-found
+  (is (= #{:different} (among-many (kept ballast 1 2 1)))))
+
+(deftest one-of-many-streams-that-cannot-be-read-is-found
+  (is (= #{:unread} (among-many put (told/call 99 :kept nil :fail nil)))))
+
+(deftest an-operator-who-changed-nothing-is-found
+  (is (= #{:unchanged} (among-many (told/call 1 :reshape {} :fail {})))))

@@ -1,7 +1,8 @@
 (ns tidemark.chaos.workload.jobs
   "A consumer whose acks are confirmed: what was confirmed never comes in the answer to a pull that was sent later, and
   everything that was put in comes to somebody."
-  (:require [tidemark.chaos.checker :as checker]
+  (:require [tidemark.chaos.await :as await]
+            [tidemark.chaos.checker :as checker]
             [tidemark.chaos.generator :as generator]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.nats :as nats]))
@@ -13,7 +14,7 @@
 (def ^:private ack-tries 5)
 (def ^:private ack-wait-nanos 5000000000)
 
-(defn set-up!
+(defn- set-up!
   "Makes the consumer."
   [connection stream]
   (nats/api connection
@@ -24,7 +25,7 @@
 (defn- enqueue
   [stream]
   (fn [connection {:keys [value]}]
-    [value (:seq (nats/publish connection (str stream ".jobs") {} (str value) publish-millis))]))
+    [value (:seq (nats/publish connection (str stream ".jobs") {} (str value) (await/patient publish-millis)))]))
 
 (defn- pull
   [stream]
@@ -42,7 +43,7 @@
   (nats/request connection reply {} "+ACK" ack-millis)
   (:value operation))
 
-(defn backlog
+(defn- backlog
   "What the consumer still has to do: {:pending :unacked}."
   [connection stream]
   (let [{:keys [num_pending num_ack_pending]} (nats/api connection (str "CONSUMER.INFO." stream "." consumer) "")]
@@ -105,5 +106,8 @@
      :client {:enqueue (enqueue stream)
               :pull (pull stream)
               :ack ack}
+     :set-up #(set-up! % stream)
+     :settled? #(= {:pending 0 :unacked 0} (backlog % stream))
+     :final [[:backlog (fn [connection _] (backlog connection stream))]]
      ;; A pull whose answer is lost has an effect: what it took comes again after the ack wait.
      :idempotent #{}}))

@@ -4,7 +4,8 @@
 
   A register is left for the next one after some changes, so that a search stays small, but not while nothing succeeds: the
   one that was in use when a fault struck is read afterwards. Values are written once."
-  (:require [tidemark.chaos.checker :as checker]
+  (:require [tidemark.chaos.await :as await]
+            [tidemark.chaos.checker :as checker]
             [tidemark.chaos.generator :as generator]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.linearizable :as linearizable]
@@ -51,7 +52,7 @@
 (defn- write
   [stream changed]
   (fn [connection {[register value] :value, :as operation}]
-    (nats/publish connection (subject stream register) {} (str value) write-millis)
+    (nats/publish connection (subject stream register) {} (str value) (await/patient write-millis))
     (changed)
     (:value operation)))
 
@@ -68,7 +69,7 @@
                     (subject stream register)
                     {"Nats-Expected-Last-Subject-Sequence" sequence}
                     (str new)
-                    write-millis)
+                    (await/patient write-millis))
       (changed)
       (:value operation))))
 

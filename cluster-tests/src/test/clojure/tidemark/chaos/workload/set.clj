@@ -2,7 +2,8 @@
   "Unique values go in, and everything acked comes out once, under the sequence that its ack named, in one order that
   agrees with time. Beside that the stream's last sequence is read, in each way that there is: it is never older than
   what was acked before."
-  (:require [tidemark.chaos.checker :as checker]
+  (:require [tidemark.chaos.await :as await]
+            [tidemark.chaos.checker :as checker]
             [tidemark.chaos.generator :as generator]
             [tidemark.chaos.history :as history]
             [tidemark.chaos.nats :as nats]))
@@ -17,7 +18,7 @@
   [stream]
   (fn [connection {:keys [value]}]
     (let [subject (str stream ".set." (mod value subjects))]
-      [value (:seq (nats/publish connection subject {} (str value) publish-millis))])))
+      [value (:seq (nats/publish connection subject {} (str value) (await/patient publish-millis)))])))
 
 (defn- last-sequence
   [stream]

@@ -17,7 +17,7 @@
 (def ^:private p99-seconds 1.0)
 (def ^:private pull-seconds 10)
 
-(defn set-up!
+(defn- set-up!
   "Makes the consumer."
   [^Connection connection ^String stream]
   (-> (.getStreamContext connection stream)
@@ -39,10 +39,10 @@
     (let [begun (await/now)
           ^Message message (-> (.getStreamContext connection stream)
                                (.getConsumerContext consumer)
-                               (.next (Duration/ofSeconds pull-seconds)))]
+                               (.next (Duration/ofSeconds (await/patient pull-seconds))))]
       (cond
         message (do (.ack message) (parse-long (nats/text message)))
-        (< (/ pull-seconds 2) (- (await/now) begun)) (throw (ex-info "no message, and no word" {}))))))
+        (< (/ (await/patient pull-seconds) 2) (- (await/now) begun)) (throw (ex-info "no message, and no word" {}))))))
 
 (defn- seconds
   [{:keys [time outcome]}]
@@ -63,7 +63,7 @@
      {:failed (for [{:keys [f node outcome] :as call} calls
                     :when (not= :ok (:type outcome))]
                 {:f f :node node :after (seconds call) :error (:error outcome)})
-      :late (when (and late (< p99-seconds late)) [late])}
+      :late (when (and late (< (await/patient p99-seconds) late)) [late])}
      :calls (count calls)
      :p99-seconds late
      :longest-seconds (percentile 1 (map seconds calls)))))
@@ -77,4 +77,4 @@
                  (generator/on-each client/travellers 1 {:next (fn [_ _] {:f :take :value nil}) :rest [5 10]}))
      :client {:send (send-one stream)
               :take (take-one stream)}
-     :idempotent #{}}))
+     :set-up #(set-up! % stream)}))

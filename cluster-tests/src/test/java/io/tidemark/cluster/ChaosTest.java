@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 /** The tests of the harness itself: those who judge are given good and bad histories. */
 class ChaosTest {
     private static final List<String> NAMESPACES = List.of(
+            "tidemark.chaos.faults-test",
             "tidemark.chaos.history-test",
             "tidemark.chaos.linearizable-test",
             "tidemark.chaos.workload-test",
