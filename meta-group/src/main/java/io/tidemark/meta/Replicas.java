@@ -81,6 +81,19 @@ public record Replicas(
         return new Replicas(peers, begun, healing, revision, null, move);
     }
 
+    /** The same when nobody may form the group any more: a founder that comes without its copy has lost the seed, too. */
+    public Replicas withoutFounders() {
+        return new Replicas(peers, List.of(), healing, revision, former, move);
+    }
+
+    /**
+     * Whether the group has taken in a peer that didn't form it. A founder that holds nothing must not form it again then: the
+     * founders may be a majority by themselves, and may have begun with a seed that is gone.
+     */
+    public boolean hasTakenIn() {
+        return peers.stream().anyMatch(peer -> !founders.contains(peer) && !healing.containsKey(peer));
+    }
+
     /** Whether the peer's copy is being repaired or moved. */
     public boolean isHealing(PeerId peer) {
         return healing.containsKey(peer);

@@ -59,7 +59,7 @@ public interface GroupHost extends AutoCloseable {
                         .toList());
     }
 
-    /** Changes the members, on the leader, only if they are as expected. */
+    /** Changes the members, on the leader, only if they are as expected. At most one voter may come or go. */
     CompletableFuture<Void> changeMembers(GroupId id, List<Peer> expected, List<Peer> wanted);
 
     /** Hands leadership over, on the leader. */

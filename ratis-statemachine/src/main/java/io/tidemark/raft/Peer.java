@@ -1,5 +1,10 @@
 package io.tidemark.raft;
 
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * A member of a group with its Raft address.
  *
@@ -11,5 +16,27 @@ public record Peer(PeerId id, String address, Kind kind) {
         VOTER,
         /** Replicates, doesn't vote. */
         LISTENER
+    }
+
+    /**
+     * Throws if more than one voter comes or goes. A new leader of Ratis 3.3.0 drops a joint configuration that hasn't
+     * committed, so the majorities before and after a change have to overlap by themselves.
+     */
+    public static void checkOneVoterChanges(List<Peer> before, List<Peer> after) {
+        Set<PeerId> was = voters(before);
+        Set<PeerId> is = voters(after);
+        long changed = Stream.concat(was.stream(), is.stream())
+                .filter(id -> was.contains(id) != is.contains(id))
+                .count();
+        if (changed > 1) {
+            throw new IllegalArgumentException("one voter changes at a time, not " + was + " to " + is);
+        }
+    }
+
+    private static Set<PeerId> voters(List<Peer> members) {
+        return members.stream()
+                .filter(member -> member.kind() == Kind.VOTER)
+                .map(Peer::id)
+                .collect(Collectors.toSet());
     }
 }

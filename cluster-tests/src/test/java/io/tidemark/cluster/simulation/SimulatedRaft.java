@@ -341,7 +341,8 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         if (change != null || committedMembers().isEmpty()) {
             throw new UnavailableException(Reason.OVERLOADED, "another change of members is under way");
         }
-        List<Peer> next = oneStep(disk.members(), wanted);
+        Peer.checkOneVoterChanges(expected, wanted);
+        List<Peer> next = sorted(wanted);
         Optional<PeerId> entering = next.stream()
                 .filter(peer -> isVoter(peer) && !holds(disk.members(), peer))
                 .map(Peer::id)
@@ -389,23 +390,6 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
                 ended.done.completeExceptionally(failure);
             }
         }
-    }
-
-    /** Towards what is wanted: one voter goes or else one comes, so that old and new majorities overlap. */
-    private static List<Peer> oneStep(List<Peer> present, List<Peer> wanted) {
-        List<Peer> next = new ArrayList<>(wanted);
-        next.removeIf(peer -> isVoter(peer) && !holds(present, peer));
-        List<Peer> leaving = present.stream()
-                .filter(peer -> isVoter(peer) && !holds(wanted, peer))
-                .toList();
-        leaving.stream().skip(1).forEach(next::add);
-        if (leaving.isEmpty()) {
-            wanted.stream()
-                    .filter(peer -> isVoter(peer) && !holds(present, peer))
-                    .findFirst()
-                    .ifPresent(next::add);
-        }
-        return sorted(next);
     }
 
     private static boolean isVoter(Peer peer) {
@@ -704,7 +688,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     private void replicate(PeerId peer) {
         Follower follower = follower(peer);
         long from = follower.nextIndex;
-        // As Ratis does: the log alone isn't all where the group began with something.
+        // As the host does: the log alone isn't all where the group began with something.
         boolean isEmpty = change != null && peer.equals(change.entering) && follower.matchIndex == 0;
         if (from <= disk.baseIndex || isEmpty) {
             offerInstall(peer, follower);

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which members the meta group should have next: one, three or five voters; every further node listens. It grows one change
- * at a time, 1 → 2 → 3, and starts only when the third is there, because two voters survive less than one.
+ * Which members the meta group should have next: one, three or five voters; every further node listens. One voter comes or
+ * goes at a time, and a second or fourth one comes only when the next is there, too: two voters survive less than one.
  */
 final class MetaMembership {
     private static final int MAX_VOTERS = 5;
@@ -22,11 +22,22 @@ final class MetaMembership {
 
     /** The next members, sorted by name; empty where the present ones are right, or nothing better can be reached. */
     static Optional<List<Peer>> next(List<Peer> current, Map<String, NodeEntry> nodes, Set<String> live) {
+        Optional<Peer> gone = current.stream()
+                .filter(member -> member.kind() == Peer.Kind.VOTER && !isKnown(member, nodes))
+                .min(Comparator.comparing(member -> live.contains(member.id().node())));
+        if (gone.isPresent()) {
+            List<Peer> rest = new ArrayList<>(current);
+            rest.remove(gone.get());
+            rest.sort(Comparator.comparing(Peer::id));
+            return rest.stream().anyMatch(member -> member.kind() == Peer.Kind.VOTER)
+                    ? Optional.of(rest)
+                    : Optional.empty();
+        }
         List<PeerId> voters = new ArrayList<>();
         List<Peer> wanted = new ArrayList<>();
         for (Peer member : current) {
             NodeEntry node = nodes.get(member.id().node());
-            if (node != null && node.raft().id().equals(member.id())) {
+            if (node != null && isKnown(member, nodes)) {
                 wanted.add(new Peer(member.id(), node.raft().address(), member.kind()));
                 if (member.kind() == Peer.Kind.VOTER) {
                     voters.add(member.id());
@@ -38,11 +49,11 @@ final class MetaMembership {
                         && !voters.contains(node.raft().id()))
                 .sorted(Comparator.comparing(NodeEntry::name))
                 .toList();
-        int more = moreVoters(voters.size(), candidates.size());
+        boolean grows = grows(voters.size(), candidates.size());
         for (int i = 0; i < candidates.size(); i++) {
-            if (i < more) {
+            if (grows && i == 0) {
                 put(wanted, candidates.get(i), Peer.Kind.VOTER);
-            } else if (more == 0) {
+            } else if (!grows) {
                 put(wanted, candidates.get(i), Peer.Kind.LISTENER);
             }
         }
@@ -50,13 +61,15 @@ final class MetaMembership {
         return wanted.isEmpty() || kinds(wanted).equals(kinds(current)) ? Optional.empty() : Optional.of(wanted);
     }
 
-    private static int moreVoters(int voters, int candidates) {
+    private static boolean grows(int voters, int candidates) {
         int possible = Math.min(MAX_VOTERS, voters + candidates);
-        int odd = possible % 2 == 1 ? possible : possible - 1;
-        if (odd <= voters) {
-            return 0;
-        }
-        return voters < 3 ? 1 : odd - voters;
+        return (possible % 2 == 1 ? possible : possible - 1) > voters;
+    }
+
+    /** False for a node that was removed, and for a former incarnation. */
+    private static boolean isKnown(Peer member, Map<String, NodeEntry> nodes) {
+        NodeEntry node = nodes.get(member.id().node());
+        return node != null && node.raft().id().equals(member.id());
     }
 
     /** Another address alone is no change of members. */

@@ -33,7 +33,7 @@ final class ReplicaPlan {
             return stays ? Optional.empty() : Optional.of(new Step.Stop(group));
         }
         boolean held = now.onDisk().contains(group);
-        boolean founds = isFounder(now.self(), replicas);
+        boolean founds = isFounder(now.self(), replicas) && (replicas.former() != null || !replicas.hasTakenIn());
         if (phase == Healing.RETIRED || phase == Healing.RETIRING && (damaged || !held && !founds)) {
             return phase == Healing.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
         }
@@ -44,7 +44,7 @@ final class ReplicaPlan {
             return Optional.of(new Step.Leave(stream));
         }
         boolean lacksContent = !held && founds && phase == null && !hasFormer(now, replicas);
-        if (damaged || lacksContent || !held && !mayStartEmpty(now.self(), replicas, phase)) {
+        if (damaged || lacksContent || !held && !founds && phase != Healing.STAGING && phase != Healing.JOINING) {
             return phase == Healing.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
         }
         if (!held && replicas.hasLostMajority()) {
@@ -64,10 +64,6 @@ final class ReplicaPlan {
     private static boolean hasFormer(Situation now, Replicas replicas) {
         GroupId former = replicas.former();
         return former == null || now.onDisk().contains(former) && !now.damaged().contains(former);
-    }
-
-    private static boolean mayStartEmpty(PeerId self, Replicas replicas, @Nullable Healing phase) {
-        return phase == Healing.STAGING || phase == Healing.JOINING || isFounder(self, replicas);
     }
 
     /** One that is to leave helps to form the group all the same: the others may be no majority without it. */

@@ -59,57 +59,35 @@ final class StreamMembers {
                 .map(id -> new Step.HandOver(stream.group(), id));
     }
 
+    /** One voter comes or goes. */
     private static Optional<List<Peer>> next(Situation now, StreamAssignment stream, List<Peer> current) {
         List<PeerId> wanted = stream.replicas().members();
-        List<PeerId> retiring = current.stream()
-                .map(Peer::id)
-                .filter(id -> stream.replicas().healing().get(id) == Healing.RETIRING)
-                .toList();
-        Predicate<PeerId> isMember =
-                id -> current.stream().anyMatch(peer -> peer.id().equals(id));
-        // One that can't be filled must not hold up another's removal: only its predecessor goes with it.
-        boolean isRemoval = current.stream()
-                .anyMatch(peer -> !wanted.contains(peer.id())
-                        && !retiring.contains(peer.id())
-                        && successor(peer.id(), wanted, isMember).isEmpty());
-        Optional<Peer> entering = isRemoval
-                ? Optional.empty()
-                : wanted.stream()
-                        .filter(id -> !isMember.test(id) && now.live().contains(id.node()))
-                        .flatMap(id -> peer(now, id).stream())
-                        .findFirst();
-        List<Peer> next = new ArrayList<>(current);
-        next.removeIf(peer -> !wanted.contains(peer.id())
-                && !retiring.contains(peer.id())
-                && !waitsForSuccessor(peer.id(), wanted, isMember, entering));
-        entering.ifPresent(next::add);
-        // Never fewer copies than before: one goes with each that comes, and the rest once nobody is to come any more.
-        boolean isComplete = wanted.stream().allMatch(isMember);
-        // Ratis refuses a change that replaces half of the members: a group of two grows first.
-        boolean isSwap = entering.isPresent() && current.size() > 2;
-        if (isSwap || isComplete && !isRemoval) {
-            // One that is away, or was another store of its node, first: the others could be no majority with it.
-            retiring.stream()
-                    .filter(id -> !id.equals(now.self()))
-                    .min(Comparator.comparing(
-                            id -> now.live().contains(id.node()) && now.image().isMember(id)))
-                    .ifPresent(id -> next.removeIf(peer -> peer.id().equals(id)));
-        }
-        return next.equals(current) ? Optional.empty() : Optional.of(next);
-    }
-
-    /** A lost incarnation keeps its place until the new one can take it: four members would survive no more than three. */
-    private static boolean waitsForSuccessor(
-            PeerId old, List<PeerId> wanted, Predicate<PeerId> isMember, Optional<Peer> entering) {
-        return successor(old, wanted, isMember)
-                .filter(id -> entering.filter(peer -> peer.id().equals(id)).isEmpty())
-                .isPresent();
-    }
-
-    private static Optional<PeerId> successor(PeerId old, List<PeerId> wanted, Predicate<PeerId> isMember) {
-        return wanted.stream()
-                .filter(id -> id.node().equals(old.node()) && !isMember.test(id))
+        List<PeerId> members = current.stream().map(Peer::id).toList();
+        Predicate<PeerId> isRetiring = id -> stream.replicas().healing().get(id) == Healing.RETIRING;
+        // A lost or damaged copy first: it counts against the majority, and one that can't be filled must not hold it
+        // up.
+        Optional<PeerId> leaving = members.stream()
+                .filter(id -> !wanted.contains(id) && !isRetiring.test(id))
                 .findFirst();
+        // A sound copy goes after its successor has come: never fewer copies than before, and no rest at an even
+        // number.
+        boolean hasOneMore = members.size() > Math.max(2, wanted.size()) && members.size() % 2 == 0;
+        if (leaving.isEmpty() && (hasOneMore || members.containsAll(wanted))) {
+            // One that is away, or was another store of its node, first: the others could be no majority with it.
+            leaving = members.stream()
+                    .filter(id -> isRetiring.test(id) && !id.equals(now.self()))
+                    .min(Comparator.comparing(
+                            id -> now.live().contains(id.node()) && now.image().isMember(id)));
+        }
+        List<Peer> next = new ArrayList<>(current);
+        leaving.ifPresentOrElse(
+                id -> next.removeIf(peer -> peer.id().equals(id)),
+                () -> wanted.stream()
+                        .filter(id -> !members.contains(id) && now.live().contains(id.node()))
+                        .flatMap(id -> peer(now, id).stream())
+                        .findFirst()
+                        .ifPresent(next::add));
+        return next.equals(current) ? Optional.empty() : Optional.of(next);
     }
 
     private static Optional<Peer> peer(Situation now, PeerId id) {

@@ -142,7 +142,8 @@ final class Change {
     void settle(StreamAssignment stream) {
         GroupId former = Objects.requireNonNull(stream.replicas().former());
         bury(stream, Tombstone.idIn(former, stream.id()), former, new Holding("", "", List.of()));
-        putStream(stream.with(stream.replicas().settled()));
+        Replicas settled = stream.replicas().settled();
+        putStream(stream.with(featureLevel >= 7 ? settled.withoutFounders() : settled));
     }
 
     private void bury(StreamAssignment stream, StreamId id, GroupId group, Holding held) {

@@ -220,24 +220,25 @@ class GroupPlanTest {
     }
 
     @Test
-    void theLeaderExchangesALostIncarnationInOneChange() {
+    void aLostIncarnationGoesBeforeTheNewOneComes() {
         PeerId reborn = new PeerId("n3", "00000002");
         here.leads("n1", "n2", "n3");
         here.image = image(with(THREE.replicas().replaced(peer("n3"), reborn, 8)), nodesWith(reborn));
 
+        assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"))));
+        here.leads("n1", "n2");
         assertThat(here.steps())
                 .containsExactly(change(List.of(
                         voter("n1"), voter("n2"), node(reborn, Peer.Kind.VOTER).raft())));
     }
 
+    /** It is restored from a backup that is older than the group: alone it would be the founders' majority. */
     @Test
-    void aLostIncarnationKeepsItsPlaceUntilTheNewOneIsThere() {
-        PeerId reborn = new PeerId("n3", "00000002");
-        here.leads("n1", "n2", "n3");
-        here.image = image(with(THREE.replicas().replaced(peer("n3"), reborn, 8)), nodesWith(reborn));
-        here.live = Set.of("n1", "n2");
+    void aFounderWithoutItsCopyDoesNotFormAGroupAgainThatHasGrown() {
+        List<PeerId> peers = List.of(peer("n1"), peer("n2"), peer("n3"));
+        here.image = image(with(new Replicas(peers, List.of(peer("n1")), Map.of(), 8, null, null)));
 
-        assertThat(here.steps()).isEmpty();
+        assertThat(here.steps()).containsExactly(new Step.ReportDamaged(stream()));
     }
 
     @Test
@@ -373,9 +374,11 @@ class GroupPlanTest {
                 node("n3"),
                 node("n4"));
 
-        assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"), voter("n4"))));
+        assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"))));
         here.live = Set.of("n1", "n2", "n3");
         assertThat(here.steps()).isEmpty();
+        here.leads("n1", "n2", "n3", "n4");
+        assertThat(here.steps()).contains(change(List.of(voter("n1"), voter("n2"), voter("n4"))));
     }
 
     @Test

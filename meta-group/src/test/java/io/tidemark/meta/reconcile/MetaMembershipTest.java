@@ -43,7 +43,8 @@ class MetaMembershipTest {
     @Test
     void aFourthNodeListensAndTheFifthBringsItIn() {
         assertThat(next("a b c", "a b c d", "a b c d")).isEqualTo("a b c d*");
-        assertThat(next("a b c d*", "a b c d e", "a b c d e")).isEqualTo("a b c d e");
+        assertThat(next("a b c d*", "a b c d e", "a b c d e")).isEqualTo("a b c d");
+        assertThat(next("a b c d", "a b c d e", "a b c d e")).isEqualTo("a b c d e");
     }
 
     @Test
@@ -58,7 +59,14 @@ class MetaMembershipTest {
 
     @Test
     void aRemovedNodesPlaceIsTakenByAListener() {
-        assertThat(next("a b c d*", "a b d", "a b d")).isEqualTo("a b d");
+        assertThat(next("a b c d*", "a b d", "a b d")).isEqualTo("a b d*");
+        assertThat(next("a b d*", "a b d", "a b d")).isEqualTo("a b d");
+    }
+
+    @Test
+    void removedVotersGoOneAtATime() {
+        assertThat(next("a b c d e", "a b c", "a b c")).isEqualTo("a b c e");
+        assertThat(next("a b c e", "a b c", "a b c")).isEqualTo("a b c");
     }
 
     @Test
@@ -68,9 +76,12 @@ class MetaMembershipTest {
         PeerId reborn = new PeerId("c", "00000002");
         nodes.put("c", Samples.node(reborn, Peer.Kind.LISTENER));
 
-        List<Peer> wanted =
+        List<Peer> without =
                 MetaMembership.next(current, nodes, Set.of("a", "b", "c")).orElseThrow();
+        List<Peer> wanted =
+                MetaMembership.next(without, nodes, Set.of("a", "b", "c")).orElseThrow();
 
+        assertThat(without).isEqualTo(peers("a b"));
         assertThat(wanted).extracting(Peer::id).containsExactly(Samples.peer("a"), Samples.peer("b"), reborn);
         assertThat(wanted).extracting(Peer::kind).containsOnly(Peer.Kind.VOTER);
     }

@@ -6,6 +6,7 @@ import static io.tidemark.meta.Samples.replicated;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaImage.Tombstone;
 import io.tidemark.meta.Move;
@@ -95,6 +96,27 @@ class SharingTest {
         assertThat(meta.image().tombstones().values())
                 .extracting(Tombstone::group)
                 .containsExactly(group(1));
+    }
+
+    /** The seed is gone with the former group: a founder that is restored from an older backup would begin empty. */
+    @Test
+    void fromLevelSevenOnASettledGroupHasNoFounders() {
+        for (NodeEntry node : meta.image().nodes().values()) {
+            meta.apply(new MetaCommand.PutNode(new NodeEntry(
+                    node.name(),
+                    node.raft(),
+                    node.routeAddress(),
+                    node.clientAddress(),
+                    7,
+                    node.limits(),
+                    node.tags())));
+        }
+        meta.apply(new MetaCommand.RaiseFeatureLevel(7));
+        place(List.of(peer("n2")), group(9));
+
+        meta.apply(new MetaCommand.ReportSettled(SECOND));
+
+        assertThat(of(2).replicas().founders()).isEmpty();
     }
 
     @Test
