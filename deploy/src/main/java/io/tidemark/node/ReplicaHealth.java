@@ -34,8 +34,12 @@ final class ReplicaHealth {
     /** What is wrong with any of the replicas; empty where nothing is. */
     Optional<String> trouble() {
         return carried()
+                .filter(stream -> !stream.replicas().hasLostMajority() || hasFailed(stream)) // No restart helps it.
                 .flatMap(stream -> trouble(stream).stream())
                 .findFirst()
+                .or(() -> meta.group()
+                        .flatMap(group -> host.trouble(group.id()))
+                        .map(trouble -> "JetStream is not current: the metadata here " + trouble))
                 .or(() -> host.runs().isOutdated()
                         ? Optional.of("JetStream is not current: this node runs on an older copy of its directory")
                         : Optional.empty());
@@ -43,15 +47,22 @@ final class ReplicaHealth {
 
     /** What is wrong with the replica of a stream that this node is a peer of. */
     Optional<String> trouble(StreamAssignment stream) {
-        boolean hasFailed = isDamaged(stream)
+        Optional<String> trouble;
+        if (hasFailed(stream)) {
+            trouble = Optional.of("has failed, or is being repaired");
+        } else if (isBehind(stream)) {
+            trouble = Optional.of("hasn't caught up with a leader yet");
+        } else {
+            trouble = stream.replicas().isHealing(host.self()) ? Optional.empty() : host.trouble(stream.group());
+        }
+        return trouble.map(cause -> "JetStream stream '" + stream.account() + " > "
+                + stream.config().name() + "' is not current: its replica here " + cause);
+    }
+
+    private boolean hasFailed(StreamAssignment stream) {
+        return isDamaged(stream)
                 || host.hasFailed(stream.group())
                 || stream.replicas().isUnderRepair(host.self());
-        if (!hasFailed && !isBehind(stream)) {
-            return Optional.empty();
-        }
-        return Optional.of("JetStream stream '" + stream.account() + " > "
-                + stream.config().name() + "' is not current: its replica here "
-                + (hasFailed ? "has failed, or is being repaired" : "hasn't caught up with a leader yet"));
     }
 
     /** Gives an older copy of the directory its votes back once it lacks nothing. Only behind {@link #joined}. */

@@ -126,14 +126,15 @@ final class StoreStack implements AutoCloseable {
         Gateway gateway = around.gateway();
         StandaloneNode alone = new StandaloneNode();
         SecureRandom random = new SecureRandom();
-        LongSupplier wallNanos = StoreStack::wallNanos;
+
         directory = new StoreDirectory(config.jetStream().storeDirectory());
         store = directory.open(routes != null);
         host = hosts.open(
                 new RaftSetup(around, () -> meta().image()).config(directory.logs()),
                 store,
-                wallNanos,
+                StoreStack::wallNanos,
                 () -> routes == null ? alone : routes);
+        LongSupplier wallNanos = host::nowNanos;
         MetaLink metaLink = routes == null ? alone : routes.metaLink();
         meta = new MetaGroup(
                 host,

@@ -13,7 +13,9 @@ public record Capacity(int groups, int streams) {
     /** A group keeps two files open: three quarters of the descriptors are left to clients and the store. */
     private static final int DESCRIPTORS_PER_GROUP = 8;
 
-    private static final int HEAP_BYTES_PER_GROUP = 1 << 20;
+    /** A group's log has a write buffer of 2 MB in direct memory, and up to two segments on the heap. */
+    private static final int HEAP_BYTES_PER_GROUP = 8 << 20;
+
     private static final int HEAP_BYTES_PER_STREAM = 32 << 10;
 
     /** Of a node that hasn't said it. */

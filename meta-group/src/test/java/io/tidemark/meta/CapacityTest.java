@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 class CapacityTest {
     @Test
     void theScarcestMeansCounts() {
-        assertThat(Capacity.of(2, 1 << 30, 65_536)).isEqualTo(new Capacity(256, 32_768));
-        assertThat(Capacity.of(16, 1 << 30, 65_536).groups()).isEqualTo(512);
-        assertThat(Capacity.of(16, 1 << 30, 1024).groups()).isEqualTo(128);
-        assertThat(Capacity.of(16, 64 << 20, 65_536)).isEqualTo(new Capacity(64, 2048));
+        assertThat(Capacity.of(2, 4L << 30, 65_536)).isEqualTo(new Capacity(256, 131_072));
+        assertThat(Capacity.of(16, 8L << 30, 65_536).groups()).isEqualTo(512);
+        assertThat(Capacity.of(16, 8L << 30, 1024).groups()).isEqualTo(128);
+        assertThat(Capacity.of(16, 64 << 20, 65_536)).isEqualTo(new Capacity(8, 2048));
     }
 
     @Test

@@ -21,6 +21,11 @@ record Applied(long index, long term, long timeNanos, long groupNumber) {
     private static final Bytes KEY = Bytes.utf8("applied");
     private static final int VERSION = 1;
 
+    /** Whether the range holds an entry, an install, or the seed that its group began with. */
+    static boolean isBegun(Reads reads) {
+        return reads.get(RaftTables.GROUP_STATE, KEY) != null;
+    }
+
     static Applied read(Reads reads) {
         Bytes value = reads.get(RaftTables.GROUP_STATE, KEY);
         if (value == null) {

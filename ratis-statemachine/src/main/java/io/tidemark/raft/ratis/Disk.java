@@ -12,6 +12,9 @@ interface Disk {
     /** Makes a file's content durable, or the names in a directory. */
     void sync(Path path) throws IOException;
 
+    /** Called by a log's thread before each sync of that log, which Ratis does itself. */
+    default void beforeLogSync(Path log) throws IOException {}
+
     /** How much may still be written to a file system. */
     default long freeBytes(FileStore files) throws IOException {
         return files.getUsableSpace();

@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.raftlog.segmented.LogBuffer;
 import org.apache.ratis.server.raftlog.segmented.LogEviction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,15 +55,21 @@ final class Divisions {
     Examined examine(GroupId id, Reads content) throws IOException {
         Applied applied = Applied.read(content);
         long held = Math.max(applied.index(), examineLog(id, applied));
-        return new Examined(members(id, content, applied), new LogEnd(files.reached(id), held));
+        boolean needsSnapshot = files.hasJoined(id) && !Applied.isBegun(content);
+        if (needsSnapshot && held >= 0) {
+            throw new DamagedGroupException(
+                    "group " + id + ": its log has entries, but not the state that they follow");
+        }
+        return new Examined(members(id, content, applied), new LogEnd(files.reached(id), held), needsSnapshot);
     }
 
     /**
      * What a log is opened with.
      *
      * @param members to start with; none where Ratis finds them in its files, or hears them from a leader
+     * @param needsSnapshot the member has joined and holds nothing: only the founders know what the group's log began with
      */
-    record Examined(List<Peer> members, LogEnd end) {}
+    record Examined(List<Peer> members, LogEnd end, boolean needsSnapshot) {}
 
     private List<Peer> members(GroupId id, Reads content, Applied applied) throws IOException {
         Optional<List<Peer>> founders = applied.index() < 0 ? files.founders(id) : Optional.empty();
@@ -100,28 +105,15 @@ final class Divisions {
     /** Ratis reads the log and the content now. */
     void open(RatisGroup<?, ?, ?> group, Examined log) throws IOException {
         files.unlock(group.id());
-        group.watchLog(new SegmentNames(files.log(group.id()), disk, () -> calls.division(group.id())), log.end());
+        group.watchLog(new SegmentNames(files.log(group.id()), disk, () -> calls.division(group.id())), log);
         calls.add(group.id(), group.machine(), log.members());
         Division division = calls.division(group.id());
         if (division != null) {
-            LogEviction.takeOver(division, slow);
-            shrinkBuffer(group, division);
+            LogEviction.install(division.getRaftLog());
         }
         reachable.add(group.id());
         if (group.isOnlyVoter()) {
             calls.stand(group.id()); // The only voter needn't wait for a leader.
-        }
-    }
-
-    /** Ratis has made it as large as the largest entry. */
-    private void shrinkBuffer(RatisGroup<?, ?, ?> group, Division division) {
-        try {
-            LogBuffer buffer = LogBuffer.of(division.getRaftLog());
-            group.machine().buffer(buffer);
-            buffer.shrink();
-        } catch (RuntimeException e) {
-            group.machine().buffer(null);
-            LOG.warn("the log keeps its large buffer group={}", group.id(), e);
         }
     }
 
@@ -134,12 +126,11 @@ final class Divisions {
     void close(RatisGroup<?, ?, ?> group) throws IOException {
         GroupId id = group.id();
         cutOff(id);
+        group.machine().member().requests().shut();
         try {
             new Closing(calls, List.of(group)).run(slow, () -> calls.remove(id));
         } catch (GroupMismatchException e) {
             LOG.debug("no such division group={}", id);
-        } finally {
-            calls.transport().forgetAppends(id);
         }
     }
 }

@@ -146,11 +146,14 @@ final class GroupFiles {
         }
     }
 
+    /** Whether the member joined a running group, in contrast to founding it. */
+    boolean hasJoined(GroupId id) {
+        return Files.exists(groups.resolve(id.toString()).resolve("staged"));
+    }
+
     /** With whom the group was formed: nobody for a member that joined. Empty where the note is damaged. */
     Optional<List<Peer>> founders(GroupId id) throws IOException {
-        return Files.exists(groups.resolve(id.toString()).resolve("staged"))
-                ? Optional.of(List.of())
-                : FoundersNote.parse(text(notes.resolve(id.toString())));
+        return hasJoined(id) ? Optional.of(List.of()) : FoundersNote.parse(text(notes.resolve(id.toString())));
     }
 
     /** Reads a file whose bytes may be damaged, and no UTF-8 any more. */

@@ -8,6 +8,7 @@ import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.EntryHeader;
+import io.tidemark.raft.ratis.transport.Member;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.NewerFormatException;
@@ -18,17 +19,18 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogBuffer;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>The lock orders what the listener is told: applies, the switch to an installed range, leadership. Ratis' own locks
  * are never taken before it.
  */
-final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine implements ShortcutDivision.Machine {
+final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine implements Member.Machine {
     /** Told what Ratis says about the member. Called inside Ratis' locks: hands over at once. */
     interface Events {
         /** On the thread that applies: this member leads, and everything up to its term's first entry is applied. */
@@ -59,10 +61,13 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
 
         void failed(Throwable cause);
 
+        /** See {@link Member.Machine#beganEmpty}. */
+        boolean beganEmpty();
+
         /** On the log's thread, before entries count as durable; may wait for the disk. */
         void flushing() throws IOException;
 
-        CompletableFuture<TermIndex> install(RoleInfoProto role, TermIndex firstInLog);
+        CompletableFuture<TermIndex> install(TermIndex firstInLog);
 
         /** Ratis has taken notice of the installed content. */
         void reloaded();
@@ -78,18 +83,18 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     /** Taken before the other one by whoever changes the content, which may take long. */
     private final Object writing = new Object();
 
-    private final EntriesUnderWay<C, R> underWay = new EntriesUnderWay<>();
+    private final Member member = new Member();
     private volatile Applied applied = Applied.NOTHING;
     private volatile Applied durable = Applied.NOTHING;
 
     private volatile long appliedBytes;
-    private volatile @Nullable LogBuffer buffer;
+    private volatile RaftServer.@Nullable Division division;
 
     /** The one that writes the log; null before it has written anything. */
     private volatile @Nullable Thread logThread;
 
-    /** The term of the last configuration entry; used by the thread that applies. */
-    private long configurationTerm = -1;
+    /** The entry that is being applied is this leader's first one. Used by the thread that applies. */
+    private boolean isBecomingReady;
 
     GroupStateMachine(GroupSpec<C, R, E> spec, GroupStore store, Events events) {
         this.spec = spec;
@@ -123,6 +128,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     @Override
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(server, id, storage);
+        division = server.getDivision(id);
         getLifeCycle().startAndTransition(this::open);
     }
 
@@ -154,11 +160,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     @Override
     public CompletableFuture<Void> flush(long index) {
         logThread = Thread.currentThread();
-        LogBuffer known = buffer;
         try {
-            if (known != null) {
-                known.flushing();
-            }
             events.flushing();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -187,55 +189,58 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         return position.index() < 0 ? null : new StoreSnapshot(position.termIndex());
     }
 
-    /** The log's, once it is open; null before, and where it can't be exchanged. */
-    void buffer(@Nullable LogBuffer opened) {
-        buffer = opened;
-    }
-
-    @Nullable
-    LogBuffer buffer() {
-        return buffer;
+    @Override
+    public Member member() {
+        return member;
     }
 
     @Override
+    public boolean beganEmpty() {
+        return events.beganEmpty();
+    }
+
+    /** On the leader, right before the log takes the entry. */
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        Objects.requireNonNull(proposal(transaction)).appending();
+        return transaction;
+    }
+
+    /** Null if another member has proposed the entry, or nobody waits for it any more. */
     @SuppressWarnings("unchecked") // Only this group's queue proposes entries to it.
-    public void appending(LogEntryProto entry, @Nullable Object proposal) {
-        LogBuffer known = buffer;
-        if (known != null) {
-            known.prepare(entry.getStateMachineLogEntry().getLogData().size());
-        }
-        if (proposal != null) {
-            underWay.add(entry.getTerm(), entry.getIndex(), (ProposedEntry<C, R>) proposal);
-        }
+    private @Nullable ProposedEntry<C, R> proposal(TransactionContext transaction) {
+        RaftClientRequest request = transaction.getClientRequest();
+        return request == null ? null : (ProposedEntry<C, R>) request.getMessage();
     }
 
+    /** The leader, too, applies what it decodes from the log's bytes: an encoding may lose something. */
     @Override
-    public void apply(LogEntryProto entry) {
-        ProposedEntry<C, R> own = underWay.take(entry.getTerm(), entry.getIndex());
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        ProposedEntry<C, R> own = proposal(transaction);
         try {
+            EntryCodec.Decoded decoded = EntryCodec.decode(
+                    own != null
+                            ? own.bytes()
+                            : entry.getStateMachineLogEntry().getLogData().toByteArray());
+            checkLevel(entry.getIndex(), decoded.header());
+            List<C> commands = new ArrayList<>(decoded.commands().size());
+            for (Bytes bytes : decoded.commands()) {
+                commands.add(spec.machine().decode(bytes));
+            }
+            List<Outcome<R, E>> outcomes = apply(entry, decoded.header(), commands);
             if (own != null) {
-                own.answer(apply(entry, own.header(), own.commands()));
-            } else {
-                EntryCodec.Decoded decoded = EntryCodec.decode(
-                        entry.getStateMachineLogEntry().getLogData().toByteArray());
-                checkLevel(entry.getIndex(), decoded.header());
-                List<C> commands = new ArrayList<>(decoded.commands().size());
-                for (Bytes bytes : decoded.commands()) {
-                    commands.add(spec.machine().decode(bytes));
-                }
-                apply(entry, decoded.header(), commands);
+                own.answer(outcomes);
             }
         } catch (IOException e) {
             UncheckedIOException cause = new UncheckedIOException(e); // Not one of the log's disk.
-            failed(cause, own);
+            events.failed(cause);
             throw cause;
         } catch (RuntimeException | Error e) {
-            failed(e, own);
+            events.failed(e);
             throw e;
         }
-        if (own != null) {
-            own.end(null);
-        }
+        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     private void checkLevel(long index, EntryHeader header) {
@@ -243,13 +248,6 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             throw new NewerFormatException("entry " + index + " of group " + spec.name() + " has feature level "
                     + header.getFeatureLevel() + ", and this build speaks " + FeatureLevels.BUILD
                     + ": start the build that the other nodes run");
-        }
-    }
-
-    private void failed(Throwable cause, @Nullable ProposedEntry<C, R> own) {
-        events.failed(cause);
-        if (own != null) {
-            own.end(cause);
         }
     }
 
@@ -289,25 +287,25 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         }
     }
 
-    /** Entries of Ratis' own: they move the position, too. */
+    /** Entries of Ratis' own, which are configurations: they move the position, too. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        move(term, index, null);
-    }
-
-    @Override
-    public void applyMembers(LogEntryProto entry) {
-        move(entry.getTerm(), entry.getIndex(), entry);
-    }
-
-    private void move(long term, long index, @Nullable LogEntryProto members) {
         try {
+            // Null after an install has purged it: the content holds it then.
+            LogEntryProto entry = Objects.requireNonNull(division).getRaftLog().get(index);
             synchronized (writing) {
-                moveNow(term, index, members);
+                moveNow(term, index, entry != null && entry.hasConfigurationEntry() ? entry : null);
             }
+        } catch (IOException e) {
+            events.failed(e);
+            throw new UncheckedIOException(e);
         } catch (RuntimeException e) {
-            failed(e, null);
+            events.failed(e);
             throw e;
+        }
+        if (isBecomingReady) {
+            isBecomingReady = false;
+            events.ready(term);
         }
     }
 
@@ -352,16 +350,16 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         }
     }
 
-    /** Comes before {@link #notifyLeaderReady()} for a leader's first entry, which is a configuration. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        configurationTerm = term;
+
         events.membersChanged();
     }
 
+    /** Comes right before {@link #notifyTermIndexUpdated} for the leader's first entry. */
     @Override
     public void notifyLeaderReady() {
-        events.ready(configurationTerm);
+        isBecomingReady = true;
     }
 
     @Override
@@ -375,13 +373,8 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     }
 
     @Override
-    public void notLeading() {
-        underWay.abandon();
-    }
-
-    @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        notLeading();
+
         events.leadershipChanged(null);
     }
 
@@ -392,7 +385,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        return events.install(role, firstInLog);
+        return events.install(firstInLog);
     }
 
     /** For callers that ask a member which doesn't run. */

@@ -82,16 +82,14 @@ final class Healing {
         }
     }
 
-    /** Mends what needs it, and gives back what idle members hold. */
+    /** Opens the members again that need it. */
     void look() {
         for (RatisGroup<?, ?, ?> group : groups.values()) {
-            group.watchBacklog();
+
             if (group.isStuck()) {
                 reopen(group);
             } else if (group.isDown()) {
                 revive(group);
-            } else if (group.hasIdleBuffer()) {
-                repair(group, group::shrinkBuffer);
             }
         }
     }

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Bad bytes at or below the durable applied index harm nothing: the log is made to begin behind them.
  *   <li>Bad bytes above it, and at or below a commit index that an entry behind them carries: acknowledged data is
  *       damaged. Nothing is changed, and the member must not start.
+ *   <li>A file with an unknown header is never cut: the member doesn't start, unless the store holds all of that file.
  *   <li>Anything else is the torn tail of a last, unsynced write, and is cut, even where valid entries follow.
  *   <li>A log that ends before the applied index, as after an install, is dropped: Ratis would append nothing behind the gap.
  *   <li>A last entry of a later term than {@code raft-meta} knows raises that term.
@@ -63,6 +64,7 @@ final class LogDoctor {
      */
     long examine(boolean distrusted) throws IOException {
         RaftMeta meta = RaftMeta.read(current);
+        checkHeaders();
         // Each round either finds the log sound or makes it shorter.
         for (boolean sound = false; !sound; ) {
             sound = examineOnce(SegmentFile.list(current));
@@ -75,6 +77,21 @@ final class LogDoctor {
         }
         makeDurable(distrusted);
         return last.map(Found::index).orElse(-1L);
+    }
+
+    /** A header is synced before any entry is written after it, so one that is unknown is no torn tail. */
+    private void checkHeaders() throws IOException {
+        for (SegmentFile segment : SegmentFile.list(current)) {
+            SegmentFile.Header header = segment.header();
+            if (header == SegmentFile.Header.OTHER_VERSION) {
+                throw new IOException("log " + segment.path() + " has the header of another format than that of Ratis "
+                        + RatisVersion.SUPPORTED + ", and is left as it is: start the build that wrote it");
+            }
+            if (header == SegmentFile.Header.UNKNOWN && segment.end() > appliedIndex) {
+                throw new DamagedGroupException(
+                        "log " + segment.path() + " has an unknown header, and is left as it is");
+            }
+        }
     }
 
     private void makeDurable(boolean distrusted) throws IOException {

@@ -9,21 +9,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/** An entry on the leader that proposed it. It is kept until it is applied, so the commands needn't be decoded there. */
-final class ProposedEntry<C extends Command, R> {
+/** An entry on the leader that proposed it. Ratis keeps it until it is applied. */
+final class ProposedEntry<C extends Command, R> implements Message {
     /** A command on its way into an entry. */
     record Proposal<C extends Command, R>(C command, Bytes bytes, CompletableFuture<R> reply) {}
 
-    private final EntryHeader header;
     private final List<Proposal<C, R>> proposals;
     private final BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended;
-    private final List<C> commands;
+
     private final long commandBytes;
-    private final ByteString content;
+    private final byte[] bytes;
     private volatile boolean appended;
     private volatile boolean answered;
 
@@ -32,32 +32,29 @@ final class ProposedEntry<C extends Command, R> {
             EntryHeader header,
             List<Proposal<C, R>> proposals,
             BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended) {
-        this.header = header;
+
         this.proposals = proposals;
         this.ended = ended;
-        commands = new ArrayList<>(proposals.size());
+
         List<Bytes> encoded = new ArrayList<>(proposals.size());
         long size = 0;
         for (Proposal<C, R> proposal : proposals) {
-            commands.add(proposal.command());
+
             encoded.add(proposal.bytes());
             size += proposal.bytes().size();
         }
         commandBytes = size;
-        content = UnsafeByteOperations.unsafeWrap(EntryCodec.encode(header, encoded));
+        bytes = EntryCodec.encode(header, encoded);
     }
 
-    /** What the log holds of it. */
-    ByteString content() {
-        return content;
+    @Override
+    public ByteString getContent() {
+        return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    EntryHeader header() {
-        return header;
-    }
-
-    List<C> commands() {
-        return commands;
+    /** What the log holds of it; not to be changed. */
+    byte[] bytes() {
+        return bytes;
     }
 
     long commandBytes() {

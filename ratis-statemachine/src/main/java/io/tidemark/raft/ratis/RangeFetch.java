@@ -11,6 +11,7 @@ import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -45,7 +46,7 @@ final class RangeFetch {
             GroupTasks tasks) {}
 
     /** A leader's; Ratis refuses all appends until it is answered. */
-    private record Question(PeerId leader, CompletableFuture<@Nullable TermIndex> answer) {}
+    private record Question(PeerId leader, CompletableFuture<TermIndex> answer) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RangeFetch.class);
     private static final long RETRY_DELAY_MILLIS = 500;
@@ -58,7 +59,11 @@ final class RangeFetch {
     private State state = State.IDLE;
     private @Nullable Question question;
     private @Nullable TermIndex installed;
-    private long switchedAtNanos;
+    private long forgottenAtNanos;
+    private @Nullable PeerId answered;
+
+    /** The last entry that the new content has to hold at least. */
+    private volatile long minIndex;
 
     /** A whole new content, as far as donors have given it. Used by the thread that fetches. */
     private @Nullable StagedRange whole;
@@ -75,29 +80,33 @@ final class RangeFetch {
      * Begins, where nothing is under way.
      *
      * @param firstInLog the first entry that the leader's log still has
-     * @return what the member then holds; null: not now, the leader asks again
+     * @return what the member then holds. It tries its donors until one has given that, or the leader is gone
      */
-    @SuppressWarnings("NullAway") // Ratis' callers know the null.
     synchronized CompletableFuture<TermIndex> ask(PeerId leader, long firstInLog) {
         fail("another question has come");
         Question next = new Question(leader, new CompletableFuture<>());
         if (state == State.CANCELLED) {
             next.answer().completeExceptionally(GroupStateMachine.stopped());
         } else if (state == State.SWITCHED) {
-            next.answer().complete(installed); // For a leader that is gone, and this one doesn't know.
+            answered = leader;
+            forgottenAtNanos = System.nanoTime() + FORGOTTEN_AFTER_NANOS;
+            next.answer()
+                    .complete(
+                            Objects.requireNonNull(installed)); // For a leader that is gone, and this one doesn't know.
         } else {
             question = next;
+            minIndex = Math.max(0, firstInLog - 1);
             if (state == State.IDLE) {
                 state = State.FETCHING;
-                begin(firstInLog);
+                begin();
             }
         }
         return next.answer().thenApply(position -> position);
     }
 
-    private void begin(long firstInLog) {
+    private void begin() {
         try {
-            around.slow().execute(() -> run(firstInLog));
+            around.slow().execute(this::run);
         } catch (RejectedExecutionException e) {
             cancel("closing");
         }
@@ -107,6 +116,9 @@ final class RangeFetch {
     synchronized void leaderIs(@Nullable PeerId current) {
         if (question != null && current != null && !current.equals(question.leader())) {
             fail("the leader is now " + current);
+        }
+        if (state == State.SWITCHED && current != null && !current.equals(answered)) {
+            forgottenAtNanos = System.nanoTime(); // Only the leader that asked comes for the answer.
         }
     }
 
@@ -134,21 +146,19 @@ final class RangeFetch {
 
     /** Whether the content was switched a while ago, and Ratis hasn't taken notice. */
     synchronized boolean isForgotten() {
-        return state == State.SWITCHED && System.nanoTime() - switchedAtNanos > FORGOTTEN_AFTER_NANOS;
+        return state == State.SWITCHED && System.nanoTime() - forgottenAtNanos >= 0;
     }
 
-    private void run(long firstInLog) {
+    private void run() {
         try {
-            if (!tryDonors(firstInLog)) {
-                // The leader asks again at once when it hears that nobody could give: not too often.
-                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
-                        .execute(this::giveUpForNow);
+            if (!tryDonors()) {
+                tryAgainLater();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             cancel("interrupted");
         } catch (RuntimeException | Error e) {
-            giveUpForNow(); // Ratis refuses all appends until it has an answer.
+            tryAgainLater(); // Ratis refuses all appends until it has an answer.
             throw e;
         } finally {
             if (!isWanted()) {
@@ -157,26 +167,30 @@ final class RangeFetch {
         }
     }
 
-    private synchronized void giveUpForNow() {
-        if (state == State.FETCHING) {
+    private void tryAgainLater() {
+        CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(this::tryAgain);
+    }
+
+    /** A leader is never told that no snapshot is available: Ratis would go on without one. */
+    private synchronized void tryAgain() {
+        if (state != State.FETCHING) {
+            forgetWhole(); // Cancelled meanwhile.
+        } else if (question == null) {
             state = State.IDLE;
         } else {
-            forgetWhole(); // Cancelled meanwhile.
-        }
-        if (question != null) {
-            question.answer().complete(null);
-            question = null;
+            begin();
         }
     }
 
-    private boolean tryDonors(long firstInLog) throws InterruptedException {
+    private boolean tryDonors() throws InterruptedException {
         RangeTransfer transfer = around.transfer().get();
         for (PeerId donor : donors(transfer)) {
             if (!isWanted()) {
                 return true;
             }
             try (DonorLink link = new DonorLink(transfer, donor, group.id(), this::isWanted)) {
-                long index = link.begin(firstInLog - 1);
+                long index = link.begin(minIndex);
                 if (index < group.machine().applied().index()) {
                     throw new UnavailableException(Reason.NOT_HOSTED, "holds entries up to " + index + " only");
                 }
@@ -212,8 +226,7 @@ final class RangeFetch {
 
     /** False where the content has changed meanwhile, and was left as it is. */
     private boolean fetch(DonorLink link, PeerId donor) throws InterruptedException, ExecutionException {
-        Applied before = group.machine().applied();
-        if (before.index() < 0 || isDamaged) {
+        if (isDamaged || !Applied.isBegun(group.store())) {
             StagedRange target = whole == null ? around.store().stage(group.id().toString()) : whole;
             whole = target;
             new RangeMirror(link, around.tables(), target.batch(), target, false).run();
@@ -264,8 +277,9 @@ final class RangeFetch {
     private synchronized void switched(TermIndex position) {
         state = State.SWITCHED;
         installed = position;
-        switchedAtNanos = System.nanoTime();
+        forgottenAtNanos = System.nanoTime() + (question == null ? 0 : FORGOTTEN_AFTER_NANOS);
         if (question != null) {
+            answered = question.leader();
             question.answer().complete(position);
             question = null;
         }

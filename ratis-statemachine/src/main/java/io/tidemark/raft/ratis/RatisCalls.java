@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -20,6 +21,8 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -34,8 +37,9 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.impl.PatchedServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +50,14 @@ final class RatisCalls {
     private static final long TRANSFER_TIMEOUT_MILLIS = 10_000;
 
     private final RaftServer server;
+    private final PatchedServer patched;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
 
-    RatisCalls(RaftServer server) {
+    /** @param electionMillis see {@link PatchedServer} */
+    RatisCalls(RaftServer server, LongSupplier electionMillis) {
         this.server = server;
+        patched = new PatchedServer(server, electionMillis);
     }
 
     private long nextCallId() {
@@ -71,10 +78,30 @@ final class RatisCalls {
         }
     }
 
-    void add(GroupId id, ShortcutDivision.Machine machine, List<Peer> members) throws IOException {
+    void add(GroupId id, StateMachine machine, List<Peer> members) throws IOException {
         RaftGroup group = RaftGroup.valueOf(
                 raftId(id), members.stream().map(RatisCalls::raftPeer).toList());
-        ShortcutDivision.open(server, group, machine);
+        patched.open(group, machine);
+    }
+
+    /** Appends an entry on the leader, on the caller's thread. Completes once it is applied there; null or why it wasn't. */
+    CompletableFuture<@Nullable Throwable> append(Division division, Message entry) {
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(server.getId())
+                .setGroupId(division.getMemberId().getGroupId())
+                .setCallId(nextCallId())
+                .setType(RaftClientRequest.writeRequestType())
+                .setMessage(entry)
+                .build();
+        try {
+            // The server's own method would hand the request to another thread, and wait for that.
+            return ((RaftClientAsynchronousProtocol) division)
+                    .submitClientRequestAsync(request)
+                    .handle((reply, thrown) -> thrown != null ? thrown : reply.getException());
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.completedFuture(e);
+        }
     }
 
     /** Closes a division and keeps its files. */

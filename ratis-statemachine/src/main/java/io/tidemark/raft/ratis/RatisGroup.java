@@ -32,15 +32,12 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogBuffer;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +53,9 @@ final class RatisGroup<C extends Command, R, E>
     /** Before a round that has proven nothing is repeated, or asks those that it had spared. */
     private static final long ROUND_PAUSE_MILLIS = 20;
 
+    /** For so long, a founder that is late gets the log from its start; later it gets a snapshot. */
+    private static final long FOUNDING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final GroupSpec<C, R, E> spec;
     private final RatisHost host;
     private final GroupStore store;
@@ -63,6 +63,9 @@ final class RatisGroup<C extends Command, R, E>
     private final TermRounds rounds = new TermRounds(this);
     private final Retry retry = new Retry();
     private final Backlog backlog = new Backlog();
+    private final MemberHealth health = new MemberHealth(System.nanoTime());
+    private final MemberStatuses statuses = new MemberStatuses();
+    private final LeaderProof leaderProof = new LeaderProof();
     private final DiskWatch diskWatch;
     private final long drawnNumber = 1 + (RANDOM.nextLong() >>> 1);
 
@@ -76,15 +79,21 @@ final class RatisGroup<C extends Command, R, E>
     private volatile @Nullable Voters latestVoters;
     private volatile @Nullable SegmentNames segmentNames;
     private volatile @Nullable LogEnd logEnd;
+    private volatile boolean joinedEmpty;
+    private volatile boolean knowsTheTime;
+    private volatile long beganEmptyUntilNanos = System.nanoTime();
 
     /** A voter by a committed configuration, which Ratis never let begin. */
     private volatile boolean heldBack;
 
     /** What the listener was told last; guarded by the machine's lock. */
-    private Leadership told = new Leadership(Role.FOLLOWER, -1, null);
+    private volatile Leadership told = new Leadership(Role.FOLLOWER, -1, null);
 
     /** The timestamp of this member's last entry; used by the queue's one builder of entries. */
     private long lastStampNanos;
+
+    /** When that was, by the monotonic clock, or else when this member began to lead. */
+    private volatile long stampedAtNanos;
 
     RatisGroup(GroupSpec<C, R, E> spec, RatisHost host, GroupStore store) {
         this.spec = spec;
@@ -128,7 +137,14 @@ final class RatisGroup<C extends Command, R, E>
         if (!leads) {
             return new Leadership(Role.FOLLOWER, term, peerId(info.getLeaderId()));
         }
-        return new Leadership(readyTerm == term ? Role.LEADER : Role.ELECTED, term, host.self());
+        return new Leadership(readyTerm == term && knowsTheTime() ? Role.LEADER : Role.ELECTED, term, host.self());
+    }
+
+    private boolean knowsTheTime() {
+        if (!knowsTheTime && host.knowsTheTime()) {
+            knowsTheTime = true;
+        }
+        return knowsTheTime;
     }
 
     @Override
@@ -142,11 +158,10 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public boolean runIfFree(Runnable proposing) {
-        return division() instanceof ShortcutDivision open
-                && open.eventLoops().pass(() -> {
-                    proposing.run();
-                    return true;
-                });
+        return machine.member().eventLoops().pass(() -> {
+            proposing.run();
+            return true;
+        });
     }
 
     @Override
@@ -233,7 +248,11 @@ final class RatisGroup<C extends Command, R, E>
     public ProposedEntry<C, R> entry(
             List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended) {
         Applied applied = machine.applied();
-        lastStampNanos = Math.max(Math.max(lastStampNanos, applied.timeNanos()), host.wallClockNanos());
+        // A log whose time is ahead of the clock goes on at half speed, so that the clock catches up.
+        long nowNanos = System.nanoTime();
+        long slowNanos = Math.max(lastStampNanos, applied.timeNanos()) + (nowNanos - stampedAtNanos) / 2;
+        lastStampNanos = Math.max(slowNanos, host.nowNanos());
+        stampedAtNanos = nowNanos;
         EntryHeader header = EntryHeader.newBuilder()
                 .setGroupNumber(applied.groupNumber() != 0 ? applied.groupNumber() : drawnNumber)
                 .setTerm(readyTerm)
@@ -251,18 +270,7 @@ final class RatisGroup<C extends Command, R, E>
             entry.end(GroupStateMachine.stopped());
             return;
         }
-        ShortcutDivision log = (ShortcutDivision) current;
-        try {
-            if (!log.append(entry.content(), entry)) {
-                entry.end(ProposalQueue.refusal(leadership()));
-            }
-        } catch (RuntimeException e) {
-            if (entry.mayBeCommitted()) {
-                log.machine().notLeading(); // Of all that is under way nobody knows whether the log has taken it.
-            } else {
-                entry.end(e);
-            }
-        }
+        host.calls().append(current, entry).thenAccept(entry::end);
     }
 
     private @Nullable Division division() {
@@ -292,7 +300,9 @@ final class RatisGroup<C extends Command, R, E>
     public GroupStatus status() {
         Leadership now = leadership();
         Division current = begun();
-        List<GroupStatus.Member> members = current == null ? List.of() : MemberStatuses.of(current, now, host.self());
+        List<GroupStatus.Member> members = current == null
+                ? List.of()
+                : statuses.of(current, now, host.self(), trouble().isEmpty());
         return new GroupStatus(
                 now, leaderSinceNanos, commitIndex(), machine.applied().index(), members);
     }
@@ -320,8 +330,16 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public void ready(long term) {
+        stampedAtNanos = System.nanoTime();
         readyTerm = term;
         review();
+    }
+
+    /** A member that was elected before the time was known may lead now. */
+    void reviewIfElected() {
+        if (told.role() != Role.LEADER && leadership().isLeader()) {
+            later(this::review);
+        }
     }
 
     @Override
@@ -339,7 +357,7 @@ final class RatisGroup<C extends Command, R, E>
             if (!known && now.role() != Role.DOWN) {
                 boolean led = told.isLeader();
                 told = now;
-                leaderSinceNanos = host.wallClockNanos();
+                leaderSinceNanos = host.nowNanos();
                 if (!now.isLeader()) {
                     PeerId leader = now.role() == Role.ELECTED ? null : now.leader();
                     spec.listener().following(now.term(), leader);
@@ -402,10 +420,26 @@ final class RatisGroup<C extends Command, R, E>
         }
     }
 
+    /** This member has just founded its group, without a seed. */
+    void foundedEmpty() {
+        beganEmptyUntilNanos = System.nanoTime() + FOUNDING_NANOS;
+    }
+
+    @Override
+    public boolean beganEmpty() {
+        return System.nanoTime() - beganEmptyUntilNanos < 0;
+    }
+
+    /** Whether the member lacks the state that its group's log began with: it takes no entries and has no vote. */
+    boolean needsSnapshot() {
+        return joinedEmpty && machine.applied().index() < 0;
+    }
+
     /** Before each opening of the log. */
-    void watchLog(SegmentNames names, LogEnd end) {
+    void watchLog(SegmentNames names, Divisions.Examined log) {
         segmentNames = names;
-        logEnd = end;
+        logEnd = log.end();
+        joinedEmpty = log.needsSnapshot();
     }
 
     @Override
@@ -437,19 +471,6 @@ final class RatisGroup<C extends Command, R, E>
         }
     }
 
-    /** Whether the log's buffer is larger than it has needed for a while. */
-    boolean hasIdleBuffer() {
-        LogBuffer buffer = machine.buffer();
-        return buffer != null && buffer.isIdle(System.nanoTime());
-    }
-
-    void shrinkBuffer() {
-        LogBuffer buffer = machine.buffer();
-        if (buffer != null) {
-            buffer.shrink();
-        }
-    }
-
     /** When this member, being down, is opened again. */
     Retry retry() {
         return retry;
@@ -468,10 +489,26 @@ final class RatisGroup<C extends Command, R, E>
         return backlog.isCleared(leadership(), machine.applied(), leaderCommit());
     }
 
-    void watchBacklog() {
+    /** Called about once a second. */
+    void tick() {
         if (!hasCaughtUp()) {
             backlog.tick(leaderCommit());
         }
+        status(); // It notes who has made progress.
+        reviewIfElected();
+    }
+
+    Optional<String> trouble() {
+        MemberHealth.Sample sample = new MemberHealth.Sample(
+                leadership().isLeader(),
+                machine.member().heardLeaderAtNanos(),
+                machine.applied().index(),
+                leaderCommit());
+        return health.trouble(sample, host.timing().electionMillis(), System.nanoTime());
+    }
+
+    LeaderProof leaderProof() {
+        return leaderProof;
     }
 
     Backlog backlog() {
@@ -479,7 +516,7 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     private long leaderCommit() {
-        return division() instanceof ShortcutDivision open ? open.leaderCommit() : -1;
+        return machine.member().leaderCommit();
     }
 
     /** The member is closed: what waits is refused. */
@@ -508,8 +545,11 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     @Override
-    public CompletableFuture<TermIndex> install(RoleInfoProto role, TermIndex firstInLog) {
-        String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+    public CompletableFuture<TermIndex> install(TermIndex firstInLog) {
+        PeerId leader = leadership().leader();
+        if (leader == null) {
+            return CompletableFuture.failedFuture(GroupStateMachine.stopped());
+        }
         LOG.info(
                 "install is asked for group={} name={} leader={} first={}",
                 id(),
@@ -521,12 +561,12 @@ final class RatisGroup<C extends Command, R, E>
             current = new RangeFetch(this, host.fetching());
             fetch = current;
         }
-        return current.ask(PeerId.parse(leader), firstInLog.getIndex());
+        return current.ask(leader, firstInLog.getIndex());
     }
 
     @Override
     public void reloaded() {
-        host.calls().transport().forgetAppends(id());
+
         fetch = null;
     }
 

@@ -39,7 +39,6 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.PauseMonitor;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,7 @@ public final class RatisHost implements GroupHost {
 
     private final RatisConfig config;
     private final Store store;
-    private final LongSupplier wallClockNanos;
+    private final HostTiming timing;
     private final List<Table> tables;
     private final GroupFiles files;
     private final RangeDonor donor;
@@ -115,15 +114,16 @@ public final class RatisHost implements GroupHost {
     private final Divisions divisions;
     private final Healing healing;
     private final Flushes flushes;
-    private final LogMemory logMemory;
+
     private final String address;
 
     private RatisHost(
             RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer, Disk disk)
             throws IOException {
+        RatisVersion.check(RaftServer.class.getClassLoader());
         this.config = config;
         this.store = store;
-        this.wallClockNanos = wallClockNanos;
+        timing = new HostTiming(groups, new ClusterClock(wallClockNanos, System::nanoTime), new ElectionTime(), disk);
         tables = config.tables().stream()
                 .sorted(Comparator.comparing(Table::name))
                 .toList();
@@ -135,7 +135,7 @@ public final class RatisHost implements GroupHost {
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
         runs = new Runs(config.directory(), config.self(), config.cluster()::clusterId, slow);
-        votes = new Votes(groups, files, disk, reserve, runs);
+        votes = new Votes(groups, files, timing, reserve, runs, config.cluster());
         int port = config.port() != 0 ? config.port() : files.portDrawn();
         RaftProperties properties = RatisSettings.create();
         RatisSettings.storage(properties, files.scan());
@@ -149,7 +149,8 @@ public final class RatisHost implements GroupHost {
                 reachable::contains,
                 slow,
                 votes,
-                runs);
+                runs,
+                timing);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
                 .setProperties(properties)
@@ -157,13 +158,12 @@ public final class RatisHost implements GroupHost {
                 .setStateMachineRegistry(id -> machine(new GroupId(id.getUuid())))
                 .build();
         RatisSettings.storage(properties, files.groups());
-        calls = new RatisCalls(server);
+        server.start();
+        calls = new RatisCalls(server, timing::electionMillis);
         divisions = new Divisions(calls, files, disk, slow, reachable, this::onlyHolder);
         healing = new Healing(groups, divisions, files, store, tasks);
         flushes = new Flushes(groups, store, new LogKeeping(groups, calls, files, donor, reserve::freeBytes));
-        logMemory = new LogMemory(groups, calls);
-        server.start();
-        PauseMonitor.stop(server);
+
         int bound = server.getServerRpc().getInetSocketAddress().getPort();
         if (port == 0) {
             files.notePort(bound);
@@ -181,7 +181,7 @@ public final class RatisHost implements GroupHost {
     /**
      * Starts the server, without any group.
      *
-     * @param wallClockNanos since the epoch: what entries are stamped with
+     * @param wallClockNanos since the epoch: see {@link #nowNanos}
      * @param transfer asked for when a member has to be filled from another one
      */
     public static RatisHost open(
@@ -285,6 +285,9 @@ public final class RatisHost implements GroupHost {
             throw healing.damaged(id, spec.name(), e);
         } catch (CorruptException e) {
             throw healing.unreadable(id, e);
+        }
+        if (fresh && spec.seed() == null && !spec.founders().isEmpty()) {
+            group.foundedEmpty();
         }
         groups.put(id, group);
         try {
@@ -399,6 +402,7 @@ public final class RatisHost implements GroupHost {
     public CompletableFuture<Void> changeMembers(GroupId id, List<Peer> expected, List<Peer> wanted) {
         return tasks.run(id, () -> {
                     hosted(id);
+                    Peer.checkOneVoterChanges(expected, wanted);
                     return calls.changeMembers(id, expected, wanted);
                 })
                 .thenCompose(answer -> answer);
@@ -443,6 +447,8 @@ public final class RatisHost implements GroupHost {
         } catch (IOException e) {
             LOG.warn("can't keep a reserve on the disk cause={}", e.toString());
         }
+        timing.clock().review();
+        groups.values().forEach(RatisGroup::tick);
         healing.look();
         votes.noteProgress();
         if (storeWatch.isLost(System.nanoTime())) {
@@ -451,7 +457,7 @@ public final class RatisHost implements GroupHost {
         if (!store.isFailing()) {
             flushes.flushWhereDue();
         }
-        logMemory.look(System.nanoTime());
+
         donor.closeForgotten();
     }
 
@@ -472,8 +478,15 @@ public final class RatisHost implements GroupHost {
         return group != null && group.hasCaughtUp();
     }
 
+    /** Why the group's member here, though it runs, can't be counted on; empty if it can, or doesn't run. */
+    public Optional<String> trouble(GroupId id) {
+        return Optional.ofNullable(groups.get(id)).flatMap(RatisGroup::trouble);
+    }
+
     void advanceRun() {
+        long beganNanos = System.nanoTime();
         runs.advance();
+        timing.elections().synced((System.nanoTime() - beganNanos) / 2); // It syncs a file and its directory.
         calls.transport().tellProgress();
     }
 
@@ -578,7 +591,17 @@ public final class RatisHost implements GroupHost {
         return fetching;
     }
 
-    long wallClockNanos() {
-        return wallClockNanos.getAsLong();
+    /** The cluster's time, since the epoch: this node's wall clock, unless that is wrong. Entries are stamped with it. */
+    public long nowNanos() {
+        return timing.clock().nowNanos();
+    }
+
+    /** False for a moment after the start, until the clock was compared with another node's: it may be wrong. */
+    boolean knowsTheTime() {
+        return timing.clock().isCompared() || !calls.transport().hasPeers();
+    }
+
+    HostTiming timing() {
+        return timing;
     }
 }

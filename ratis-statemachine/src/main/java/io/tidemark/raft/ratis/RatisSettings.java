@@ -22,6 +22,9 @@ final class RatisSettings {
     static final long ELECTION_TIMEOUT_MIN_MILLIS = 400;
     static final long ELECTION_TIMEOUT_MAX_MILLIS = 800;
 
+    /** An idle log keeps its open segment on the heap. */
+    private static final int SEGMENTS_PER_HEAP = 256;
+
     private RatisSettings() {}
 
     static RaftProperties create() {
@@ -52,15 +55,16 @@ final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2000));
         RaftServerConfigKeys.setStagingCatchupGap(properties, 16);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(30_000));
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(10_000));
+        // No request is repeated under its call id.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(100));
     }
 
     private static void log(RaftProperties properties) {
         // Entries stay in memory until their segment is finished and unneeded. If they outlived the young
         // generation, the collector would copy all that is published, and the heap would grow with the rate.
-        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
-        // Of the segments that a start reads; later LogEviction decides.
-        Log.setSegmentCacheNumMax(properties, 2);
+        long segmentBytes = Runtime.getRuntime().maxMemory() / SEGMENTS_PER_HEAP;
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(512 << 10, Math.min(4 << 20, segmentBytes))));
+        Log.setSegmentCacheNumMax(properties, 0);
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
         // A hand-over between threads for each append: it pays for many small ones in flight, not for few large ones.

@@ -74,6 +74,27 @@ record SegmentFile(Path path, long start, long end) {
         return end == OPEN;
     }
 
+    /** What a file begins with. */
+    enum Header {
+        /** Also what a power cut leaves of it. */
+        KNOWN,
+        /** Ratis' own, of another version of its format. */
+        OTHER_VERSION,
+        UNKNOWN
+    }
+
+    Header header() throws IOException {
+        byte[] found;
+        try (FileInputStream in = new FileInputStream(path.toFile())) {
+            found = in.readNBytes(HEADER.length);
+        }
+        int differs = Arrays.mismatch(found, HEADER);
+        if (differs < 0 || isZero(found, differs)) {
+            return Header.KNOWN;
+        }
+        return differs == HEADER.length - 1 ? Header.OTHER_VERSION : Header.UNKNOWN;
+    }
+
     /** Adds the entries up to the first bad byte; true where there is none. */
     boolean read(List<Found> into) throws IOException {
         byte[] file = content();

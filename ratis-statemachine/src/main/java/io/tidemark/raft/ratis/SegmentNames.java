@@ -31,6 +31,7 @@ final class SegmentNames {
     /** Before entries count as durable. */
     @SuppressWarnings("ReferenceEquality") // Each opened file has an object of its own.
     void keep() throws IOException {
+        disk.beforeLogSync(directory);
         Object written = written();
         if (written != null && written == synced) {
             return;

@@ -1,20 +1,30 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Leadership;
+import io.tidemark.raft.Leadership.Role;
 import io.tidemark.raft.ratis.transport.VoteKeeper;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * What this node's disk permits in elections. Any thread.
  *
  * @param groups the members that run on this node; only read here
  */
-record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk disk, DiskReserve reserve, Runs runs)
+record Votes(
+        Map<GroupId, RatisGroup<?, ?, ?>> groups,
+        GroupFiles files,
+        HostTiming timing,
+        DiskReserve reserve,
+        Runs runs,
+        ClusterFacts cluster)
         implements VoteKeeper {
     @Override
     public void keep(GroupId group) throws IOException {
-        disk.sync(files.log(group));
+        timing.sync(files.log(group));
     }
 
     @Override
@@ -28,6 +38,52 @@ record Votes(Map<GroupId, RatisGroup<?, ?, ?>> groups, GroupFiles files, Disk di
         if (group != null && (runs.mayLack(id) || group.hasLostLogEnd()) && !group.hasCaughtUp()) {
             throw new IOException("a member that lacks what it has acknowledged has no vote before it has caught up");
         }
+    }
+
+    @Override
+    public void checkHasStartingState(GroupId id) throws IOException {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        if (group != null && group.needsSnapshot()) {
+            throw new IOException("a member that has joined takes no part before it has installed a snapshot");
+        }
+    }
+
+    @Override
+    public void checkMayFollow(GroupId id, long term, Supplier<CompletableFuture<Long>> proof) throws IOException {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        if (group != null && !vouchesFor(id, term)) {
+            group.leaderProof().ask(proof);
+            throw new IOException("an older copy follows a leader only after that has proved its term");
+        }
+    }
+
+    @Override
+    public boolean vouchesFor(GroupId id, long term) {
+        RatisGroup<?, ?, ?> group = runs.isOutdated() ? groups.get(id) : null;
+        return group == null
+                || cluster.featureLevel() < 7
+                || !runs.mayLack(id)
+                || group.leaderProof().isProved(term)
+                || group.hasCaughtUp();
+    }
+
+    @Override
+    public CompletableFuture<Long> proveTerm(GroupId id) {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        Leadership now = group == null ? null : group.leadership();
+        if (group == null || now == null || now.role() != Role.LEADER && now.role() != Role.ELECTED) {
+            return CompletableFuture.completedFuture(-1L);
+        }
+        if (needsAllVoters(id)) { // No later leader was elected without this one.
+            return CompletableFuture.completedFuture(now.term());
+        }
+        return group.read().handle((view, refusal) -> {
+            if (view == null) {
+                return -1L;
+            }
+            view.close();
+            return now.term();
+        });
     }
 
     @Override

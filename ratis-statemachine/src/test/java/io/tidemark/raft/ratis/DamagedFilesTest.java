@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.apache.ratis.server.raftlog.segmented.LogCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -330,11 +329,7 @@ class DamagedFilesTest {
         node.disk = synced::add;
         put();
         assertThat(synced).as("in a segment that is known").isEmpty();
-        Await.result(node.group(GROUP).propose(new Register.Put(Bytes.wrap(new byte[100_000]))));
-
-        LogCache.of(Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog())
-                .release();
-        put();
+        fillASegment(node);
 
         assertThat(synced).hasSize(2).endsWith(log(node));
         assertThat(synced.get(0).getFileName().toString()).startsWith("log_0-");
@@ -343,19 +338,21 @@ class DamagedFilesTest {
     @Test
     void aMemberFailsWhereTheNameOfANewSegmentCannotBeSynced() {
         TestNode node = alone();
-        Await.result(node.group(GROUP).propose(new Register.Put(Bytes.wrap(new byte[100_000]))));
         node.disk = path -> {
             throw new IOException("planned");
         };
-        LogCache.of(Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog())
-                .release();
 
-        assertThatThrownBy(() -> Await.result(node.group(GROUP).propose(Register.Put.of("m"))))
-                .isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> fillASegment(node)).isInstanceOf(UnavailableException.class);
 
         assertThat(node.host().hasFailed(GROUP)).isTrue();
         node.disk = Disk.REAL;
         assertThat(put()).isGreaterThan(2);
+    }
+
+    private static void fillASegment(TestNode node) {
+        for (int megabytes = 0; megabytes < 4; megabytes++) {
+            Await.result(node.group(GROUP).propose(new Register.Put(Bytes.wrap(new byte[1 << 20]))));
+        }
     }
 
     @Test

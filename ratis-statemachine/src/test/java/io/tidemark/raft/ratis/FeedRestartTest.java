@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.ratis.server.impl.PatchedDivision;
 import org.apache.ratis.server.impl.PrivateFields;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +83,7 @@ class FeedRestartTest {
     }
 
     private static Object call(Object target, String name) throws ReflectiveOperationException {
-        Class<?> type = target instanceof ShortcutDivision ? ShortcutDivision.class.getSuperclass() : target.getClass();
+        Class<?> type = target instanceof PatchedDivision ? PatchedDivision.class.getSuperclass() : target.getClass();
         Method method = type.getDeclaredMethod(name);
         method.setAccessible(true);
         return method.invoke(target);

@@ -8,7 +8,9 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.raft.ratis.proto.Introduction;
+import io.tidemark.raft.ratis.transport.Gate;
 import io.tidemark.raft.ratis.transport.Introductions;
+import io.tidemark.raft.ratis.transport.Member;
 import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -34,7 +36,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.impl.ElectionTimer;
-import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.impl.PatchedDivision;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +67,7 @@ class FollowerTest {
 
     private ServerSocket silent;
     private TestNode node;
-    private ShortcutDivision division;
+    private PatchedDivision division;
     private Socket socket;
     private DataOutputStream out;
     private DataInputStream in;
@@ -76,7 +78,7 @@ class FollowerTest {
         node = new TestNode(MEMBER, directory, new HashMap<>()).open();
         node.start(
                 GROUP, List.of(new Peer(FELLOW, "127.0.0.1:" + silent.getLocalPort(), Peer.Kind.VOTER), node.peer()));
-        division = (ShortcutDivision) Objects.requireNonNull(node.host().calls().division(GROUP));
+        division = (PatchedDivision) Objects.requireNonNull(node.host().calls().division(GROUP));
         socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 node.host().calls().transport().getInetSocketAddress().getPort());
@@ -103,6 +105,10 @@ class FollowerTest {
         return RawFrame.read(in);
     }
 
+    private Gate eventLoops() {
+        return ((Member.Machine) division.getStateMachine()).member().eventLoops();
+    }
+
     private void leadWithoutTimeOut() throws IOException {
         do {
             ask(RawFrame.APPEND, HEARTBEAT);
@@ -125,11 +131,11 @@ class FollowerTest {
     @Test
     void theEventLoopGoesOnWhileAVoteHoldsTheMonitor() throws IOException {
         leadWithoutTimeOut();
-        ShortcutDivision monitor = division;
-        Await.until(() -> division.eventLoops().pass(() -> true), () -> "the new term isn't through");
+        PatchedDivision monitor = division;
+        Await.until(() -> eventLoops().pass(() -> true), () -> "the new term isn't through");
         synchronized (monitor) { // As a vote does for its sync.
             send(RawFrame.VOTE, 2, VOTE);
-            Await.until(() -> !division.eventLoops().pass(() -> true), () -> "the vote hasn't begun");
+            Await.until(() -> !eventLoops().pass(() -> true), () -> "the vote hasn't begun");
             send(RawFrame.APPEND, 3, HEARTBEAT);
             send(RawFrame.APPEND, 4, committedEntry(0, "m"));
             send(RawFrame.APPEND, 5, AppendEntriesRequestProto.getDefaultInstance());
@@ -151,7 +157,7 @@ class FollowerTest {
                                 .setId(ENVELOPE.getRequestorId())
                                 .setAddress("x".repeat(2 << 20))))
                 .build();
-        ShortcutDivision monitor = division;
+        PatchedDivision monitor = division;
         synchronized (monitor) {
             for (int number = 0; number < 18; number++) {
                 send(RawFrame.APPEND, number, large);

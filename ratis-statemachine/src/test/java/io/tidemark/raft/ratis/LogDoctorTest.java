@@ -31,8 +31,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Logs are crafted: entry n of term 2 carries n - 2 as the commit index that its leader knew. */
+@Isolated("one test measures the direct memory of the whole process")
 class LogDoctorTest {
     private static final long NUMBER = 77;
 
@@ -317,6 +319,28 @@ class LogDoctorTest {
 
         assertThat(indexes()).isEqualTo(range(0, 8));
         assertThat(log.resolve(SegmentFile.closedName(0, 8))).exists();
+    }
+
+    @Test
+    void aLogWithTheHeaderOfAnotherFormatIsRefusedAndLeftAsItIs() throws IOException {
+        Path open = open(0, 3);
+        byte[] content = Files.readAllBytes(open);
+        content[7] = '2';
+        Files.write(open, content);
+
+        assertThatThrownBy(() -> examine(1)).isInstanceOf(IOException.class).hasMessageContaining("another format");
+
+        assertThat(open).hasBinaryContent(content);
+    }
+
+    @Test
+    void aLogWithAnUnknownHeaderIsNoTornTail() throws IOException {
+        Path open = open(0, 3);
+        Files.writeString(open, "Something else");
+
+        assertThatThrownBy(() -> examine(1)).isInstanceOf(DamagedGroupException.class);
+
+        assertThat(open).hasContent("Something else");
     }
 
     @Test

@@ -27,9 +27,9 @@ class ManyGroupsTest {
                 >> 20;
     }
 
-    /** Ratis' own buffers would be 80 MB. */
+    /** A node's capacity is reckoned with this. */
     @Test
-    void idleLogsHoldHardlyAnyMemory(@TempDir Path directory) {
+    void aGroupHoldsTwoMegabytesOfDirectMemoryUntilItStops(@TempDir Path directory) {
         try (TestNode node = new TestNode(new PeerId("many", "00000001"), directory, new HashMap<>()).open()) {
             long before = directMegabytes();
             for (int i = 0; i < GROUPS; i++) {
@@ -39,8 +39,9 @@ class ManyGroupsTest {
                 Await.result(node.group(group).propose(Register.Put.of("m")));
             }
 
+            assertThat(directMegabytes() - before).isLessThan(2 * GROUPS + GROUPS / 10);
+            node.host().onDisk().forEach(group -> Await.result(node.host().stop(group)));
             Await.until(() -> directMegabytes() - before < GROUPS / 10, () -> directMegabytes() + " MB");
-            assertThat(node.host().onDisk()).hasSize(GROUPS);
         }
     }
 }

@@ -11,8 +11,8 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.View;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -27,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,19 +79,15 @@ class RatisHostTest {
     }
 
     @Test
-    void aSmallEntryAloneIsAppliedByTheThreadThatSyncedItAndALargeOneIsNot() {
+    void theLeaderAppliesWhatTheLogHoldsAndNotWhatWasProposed() {
         Group<Register.Put, Long> group = found();
-        Await.until(() -> isAppliedByTheLog(group, "small"), () -> node.register.applier);
+        node.register.decoding = bytes -> Register.Put.of("as decoded");
 
-        for (int i = 0; i < 20; i++) {
-            assertThat(isAppliedByTheLog(group, "x".repeat(20_000))).isFalse();
+        long number = Await.result(group.propose(Register.Put.of("as proposed")));
+
+        try (View view = group.localView()) {
+            assertThat(Register.text(view, number)).isEqualTo("as decoded");
         }
-    }
-
-    private boolean isAppliedByTheLog(Group<Register.Put, Long> group, String text) {
-        Await.result(group.propose(Register.Put.of(text)));
-        Thread log = ((RatisGroup<?, ?, ?>) group).machine().logThread();
-        return log != null && log.equals(node.register.applier);
     }
 
     @Test
@@ -142,19 +137,15 @@ class RatisHostTest {
         Await.result(asking);
     }
 
+    /** It would depose a group's only voter after a pause of the JVM. */
     @Test
-    void aLeaderGoesOnAfterAPause() throws ReflectiveOperationException {
+    void ratisPauseMonitorDoesNotRun() {
         found();
-        Leadership before = node.group(GROUP).leadership();
-        Method paused = ShortcutDivision.class.getSuperclass().getDeclaredMethod("stepDownOnJvmPause");
-        paused.setAccessible(true);
 
-        for (int i = 0; i < 20; i++) {
-            paused.invoke(node.host().calls().division(GROUP));
-            Await.result(node.group(GROUP).propose(Register.Put.of("m" + i)));
-        }
-
-        assertThat(node.group(GROUP).leadership()).isEqualTo(before);
+        Await.until(
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("JvmPauseMonitor")),
+                () -> "it runs");
     }
 
     /** Ratis itself takes a second for each: eight, where this takes a fraction of one. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine that numbers what it is given: the smallest one whose order can be seen. */
@@ -44,9 +45,7 @@ final class Register implements ReplicatedStateMachine<Register.Put, Long, Strin
     /** Closed, it lets nothing be applied. */
     volatile CountDownLatch gate = new CountDownLatch(0);
 
-    /** The thread that has applied the last command. */
-    volatile @Nullable Thread applier;
-
+    volatile Function<Bytes, Put> decoding = Put::new;
     volatile boolean opens = true;
     private long count;
 
@@ -67,7 +66,7 @@ final class Register implements ReplicatedStateMachine<Register.Put, Long, Strin
 
     @Override
     public Put decode(Bytes bytes) {
-        return new Put(bytes);
+        return decoding.apply(bytes);
     }
 
     @Override
@@ -94,7 +93,7 @@ final class Register implements ReplicatedStateMachine<Register.Put, Long, Strin
         if (command.payload().equals(Bytes.utf8("rotten"))) {
             throw new CorruptException("a block has another checksum", new IllegalStateException());
         }
-        applier = Thread.currentThread();
+
         count++;
         batch.put(ROWS, key(count), command.payload());
         return new Outcome<>(count, List.of("stored " + count));

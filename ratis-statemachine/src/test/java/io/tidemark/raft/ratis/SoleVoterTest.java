@@ -42,15 +42,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group of one, whose lone entries are applied by the thread that has synced them. */
+/** A group with one voter. */
 @Execution(ExecutionMode.CONCURRENT)
 class SoleVoterTest {
     private static final GroupId GROUP = new GroupId(new UUID(11, 12));
 
-    /** The thread that applies looks by itself every 100 ms. */
+    /** Long enough for an entry that doesn't wait. */
     private static final Duration A_LOOK = Duration.ofMillis(150);
 
     @TempDir
@@ -64,7 +62,7 @@ class SoleVoterTest {
         first = open(1);
         first.start(GROUP, List.of(first.peer()));
         Await.until(() -> first.leads(GROUP), this::states);
-        Await.until(() -> Await.result(propose("first")) > 0 && isAppliedByTheLog(), this::states);
+        Await.result(propose("first"));
     }
 
     @AfterEach
@@ -80,11 +78,6 @@ class SoleVoterTest {
     @Test
     void nothingIsCommittedAppliedOrAnsweredBeforeItsSyncHasReturned() throws IOException {
         HeldSegment segment = holdSegment();
-        Await.until(() -> waitsForItsSync(segment), this::states);
-    }
-
-    /** Returns whether the entry has taken the way through the log's thread: the other one may have been awake. */
-    private boolean waitsForItsSync(HeldSegment segment) {
         long count = first.count(GROUP);
         long committed = log().getLastCommittedIndex();
         Sync sync = segment.holdNext();
@@ -99,7 +92,6 @@ class SoleVoterTest {
             sync.succeeds.complete(true);
         }
         assertThat(Await.result(answer)).isEqualTo(count + 1);
-        return isAppliedByTheLog();
     }
 
     @Test
@@ -112,15 +104,13 @@ class SoleVoterTest {
         assertThat(first.register.commands).hasValue(applied);
     }
 
-    /** Ratis tries for a second to get that lock. A large entry is committed by the thread that applies. */
-    @ParameterizedTest
-    @ValueSource(ints = {10, 20_000})
-    void aCommitThatWaitsLongForTheLogsLockNeedsNoFurtherEntry(int bytes) throws IOException {
-        Await.result(propose("x".repeat(bytes))); // the log's buffer has its size from here on
+    /** Ratis tries for a second to get that lock. */
+    @Test
+    void aCommitThatWaitsLongForTheLogsLockNeedsNoFurtherEntry() throws IOException {
         long count = first.count(GROUP);
         ReentrantReadWriteLock lock = (ReentrantReadWriteLock) value(field(RaftLogBase.class, "lock"), log());
         Sync sync = holdSegment().holdNext();
-        CompletableFuture<Long> answer = propose("x".repeat(bytes));
+        CompletableFuture<Long> answer = propose("x");
         Await.result(sync.begun);
 
         lock.writeLock().lock();
@@ -166,9 +156,9 @@ class SoleVoterTest {
             }
             Map<Long, String> amongThree = Map.copyOf(answered);
             others.forEach(node -> assertHolds(node, amongThree));
-            change(three, one);
+            change(three, three.subList(0, 2));
+            change(three.subList(0, 2), one);
             awaitMore(answered, load);
-            Await.until(this::isAppliedByTheLog, this::states);
         } finally {
             isOver.set(true);
         }
@@ -233,11 +223,6 @@ class SoleVoterTest {
         return first.group(GROUP).propose(Register.Put.of(text));
     }
 
-    private boolean isAppliedByTheLog() {
-        Thread log = ((RatisGroup<?, ?, ?>) first.group(GROUP)).machine().logThread();
-        return log != null && log.equals(first.register.applier);
-    }
-
     private RaftLog log() {
         return Objects.requireNonNull(first.host().calls().division(GROUP)).getRaftLog();
     }
@@ -256,7 +241,7 @@ class SoleVoterTest {
     private HeldSegment holdSegment() throws IOException {
         Object worker = value(field(log().getClass(), "fileLogWorker"), log());
         HeldSegment held = new HeldSegment(
-                Objects.requireNonNull(new LogWorker(log()).file()),
+                (SegmentedRaftLogOutputStream) Objects.requireNonNull(new LogWorker(log()).file()),
                 directory.resolve("unused").toFile());
         set(field(worker.getClass(), "out"), worker, held);
         return held;

@@ -8,6 +8,7 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.memory.MemoryStore;
 import java.io.IOException;
@@ -35,6 +36,13 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     volatile Disk disk = Disk.REAL;
     volatile String clusterId = "one";
     volatile boolean isAlone;
+    volatile int featureLevel;
+    volatile long clockErrorNanos;
+    volatile Runnable beforeLogSync = () -> {};
+
+    /** The last entry that a donor had to hold, at most, when this node asked one. */
+    volatile long minIndexAsked = -1;
+
     final CompletableFuture<String> tooOld = new CompletableFuture<>();
 
     /** At most so much is free on the disk. */
@@ -106,12 +114,17 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
             host = RatisHost.open(
                     config,
                     store,
-                    () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()),
+                    () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) + clockErrorNanos,
                     () -> this,
                     new Disk() {
                         @Override
                         public void sync(Path path) throws IOException {
                             disk.sync(path);
+                        }
+
+                        @Override
+                        public void beforeLogSync(Path log) {
+                            beforeLogSync.run();
                         }
 
                         @Override
@@ -161,6 +174,12 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     @Override
     public CompletableFuture<Bytes> ask(PeerId donor, Bytes request) {
         TestNode node = nodes.get(donor);
+        try {
+            minIndexAsked = Math.max(
+                    minIndexAsked, RangeRequest.parseFrom(request.toArray()).getMinIndex());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (failures.getAndDecrement() > 0) {
             return CompletableFuture.failedFuture(new IllegalStateException("link broken"));
         }
@@ -180,6 +199,11 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     @Override
     public String clusterId() {
         return clusterId;
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
     }
 
     @Override

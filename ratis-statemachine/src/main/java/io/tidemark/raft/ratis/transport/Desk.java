@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -17,7 +18,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.impl.PatchedDivision;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param isOpen whether requests reach a group's member here
  * @param aside for what may block
  * @param votes makes a vote durable before it is given
- * @param order of the appends to each group, over all connections
  */
 record Desk(
         PeerId self,
@@ -35,8 +35,7 @@ record Desk(
         RaftServer server,
         Predicate<GroupId> isOpen,
         Executor aside,
-        VoteKeeper votes,
-        AppendOrder order) {
+        VoteKeeper votes) {
     static final String NOT_OPEN = "the group isn't open here";
 
     static GroupId group(RaftRpcRequestProto envelope) {
@@ -46,19 +45,18 @@ record Desk(
 
     /** Null where the group isn't open, or has just been closed. */
     @Nullable
-    ShortcutDivision division(GroupId group) {
+    PatchedDivision division(GroupId group) {
         try {
-            return isOpen.test(group)
-                    ? (ShortcutDivision) server.getDivision(RaftGroupId.valueOf(group.value()))
-                    : null;
+            return isOpen.test(group) ? (PatchedDivision) server.getDivision(RaftGroupId.valueOf(group.value())) : null;
         } catch (IOException e) {
             return null;
         }
     }
 
     /** Begins a request, unless the member is closing. Whatever goes wrong fails the result. */
-    static <T> CompletableFuture<T> serve(ShortcutDivision division, Callable<CompletableFuture<T>> request) {
-        if (!division.requests().enter()) {
+    static <T> CompletableFuture<T> serve(PatchedDivision division, Callable<CompletableFuture<T>> request) {
+        Gate requests = Member.of(division).requests();
+        if (!division.getInfo().isAlive() || !requests.enter()) {
             return CompletableFuture.failedFuture(new IOException(NOT_OPEN));
         }
         try {
@@ -67,18 +65,29 @@ record Desk(
             MemoryErrors.report(e);
             return CompletableFuture.failedFuture(e);
         } finally {
-            division.requests().leave();
+            requests.leave();
         }
     }
 
     /** Runs what may make the member sync a term or a vote. Blocks. */
-    static void apartFromEventLoops(ShortcutDivision division, Runnable task) {
-        division.eventLoops().shut();
+    static void apartFromEventLoops(RaftServer.Division division, Runnable task) {
+        Member.of(division).eventLoops().shut();
         try {
             task.run();
         } finally {
-            division.eventLoops().open();
+            Member.of(division).eventLoops().open();
         }
+    }
+
+    /** See {@link VoteKeeper#checkMayFollow}. */
+    void checkMayFollow(AppendEntriesRequestProto request) throws IOException {
+        GroupId group = group(request.getServerRequest());
+        votes.checkMayFollow(
+                group,
+                request.getLeaderTerm(),
+                () -> ((Transport) server.getServerRpc())
+                        .askForProof(
+                                RaftPeerId.valueOf(request.getServerRequest().getRequestorId()), group));
     }
 
     /** Blocks. */
@@ -93,6 +102,7 @@ record Desk(
     /** Blocks. */
     RequestVoteReplyProto vote(FrameKind kind, RequestVoteRequestProto request) throws IOException {
         GroupId group = group(request.getServerRequest());
+        votes.checkHasStartingState(group);
         if (kind != FrameKind.UNANIMOUS_VOTE) {
             votes.checkMayVote(group);
         }
@@ -111,15 +121,16 @@ record Desk(
         return vote.toBuilder().clearLastEntry().build();
     }
 
-    /** The member's term; -1 where the group isn't open. */
+    /** The member's term; -1 if the group isn't open, or the member may have forgotten a later one. */
     long term(GroupId group) {
-        ShortcutDivision division = division(group);
-        return division == null ? -1 : division.getInfo().getCurrentTerm();
+        PatchedDivision division = division(group);
+        long term = division == null ? -1 : division.getInfo().getCurrentTerm();
+        return votes.vouchesFor(group, term) ? term : -1;
     }
 
     /** Puts off the election of a member that follows this leader in this term; another one's leader has to say more. */
     boolean follows(GroupId group, RaftPeerId leader, long term) {
-        ShortcutDivision division = division(group);
+        PatchedDivision division = division(group);
         if (division == null) {
             return false;
         }
@@ -129,6 +140,7 @@ record Desk(
                 && leader.equals(info.getLeaderId());
         if (follows) {
             division.heardLeader();
+            Member.of(division).heardLeader();
         }
         return follows;
     }

@@ -8,7 +8,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.impl.PatchedDivision;
 
 /**
  * Elects without waiting for a time-out where a leader's connection has ended, as it does when its process dies. The followers
@@ -29,7 +29,7 @@ final class EarlyElections {
     }
 
     private static void doubt(RaftPeerId leader, RaftGroupId group, Desk desk) {
-        ShortcutDivision division = desk.division(new GroupId(group.getUuid()));
+        PatchedDivision division = desk.division(new GroupId(group.getUuid()));
         if (division != null && division.doubt(leader) && desk.votes().mayTakeOver()) {
             after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), desk, division::standIfInDoubt);
         }

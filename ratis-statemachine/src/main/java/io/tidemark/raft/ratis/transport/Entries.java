@@ -11,7 +11,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +100,7 @@ record Entries(
         return id;
     }
 
-    /** For Ratis, where more has to be looked at than whether they continue the log. */
+    /** As Ratis takes them. */
     AppendEntriesRequestProto toRequest() {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
@@ -116,9 +115,5 @@ record Entries(
             request.setPreviousLog(previous.toProto());
         }
         return request.build();
-    }
-
-    RaftPeerId leaderId() {
-        return RaftPeerId.valueOf(leader);
     }
 }

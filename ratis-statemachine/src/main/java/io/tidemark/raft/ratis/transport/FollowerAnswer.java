@@ -16,10 +16,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 record FollowerAnswer(AppendResult result, long term, long nextIndex, long matchIndex, long commitIndex) {
     private static final int BYTES = 1 + 4 * 8;
 
-    static FollowerAnswer taken(long term, long lastIndex, long commitIndex) {
-        return new FollowerAnswer(AppendResult.SUCCESS, term, lastIndex + 1, lastIndex, commitIndex);
-    }
-
     static FollowerAnswer of(AppendEntriesReplyProto reply) {
         return new FollowerAnswer(
                 reply.getResult(),

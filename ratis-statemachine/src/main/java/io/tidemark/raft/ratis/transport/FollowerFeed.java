@@ -16,8 +16,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.Gate;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -108,10 +106,10 @@ final class FollowerFeed extends LogAppenderBase {
             RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerLink link, Executor aside) {
         super(division, leader, follower);
         this.link = link;
-        leaderTerm = ShortcutDivision.termOf(leader);
+        leaderTerm = division.getInfo().getCurrentTerm(); // Ratis makes appenders under the division's monitor.
         lane = new Lane(aside);
         this.aside = aside;
-        eventLoops = ((ShortcutDivision) division).eventLoops();
+        eventLoops = Member.of(division).eventLoops();
         group = division.getMemberId().getGroupId().getUuid();
     }
 
@@ -517,12 +515,11 @@ final class FollowerFeed extends LogAppenderBase {
     private void match(FollowerAnswer answer) {
         long committed = Math.min(answer.commitIndex(), getRaftLog().getLastCommittedIndex());
         long held = Math.max(answer.matchIndex(), committed);
-        ShortcutDivision division = (ShortcutDivision) getServer();
-        // Before it counts: two that answer at once would each take the other for the quicker one.
-        boolean isSpare = division.isSpare(getLeaderState(), getFollower(), held);
+        boolean isSpare = held <= getRaftLog().getLastCommittedIndex()
+                && !Member.machineOf(getServer()).isAwaitedOnFollowers();
         if (getFollower().updateMatchIndex(held)) {
             getFollower().updateNextIndex(held + 1);
-            division.matched(getLeaderState(), getFollower());
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
             trailing.answered(isSpare);
         }
     }
@@ -598,7 +595,7 @@ final class FollowerFeed extends LogAppenderBase {
 
     /** Whether the follower needs what the log doesn't hold any more; it's told so, now and then. */
     private boolean installs() {
-        TermIndex first = shouldNotifyToInstallSnapshot();
+        TermIndex first = firstAfterSnapshot();
         if (first == null) {
             return false;
         }
@@ -612,6 +609,24 @@ final class FollowerFeed extends LogAppenderBase {
             }
         }
         return true;
+    }
+
+    /** The follower's snapshot has to hold all entries before this one; null if it needs none. */
+    private @Nullable TermIndex firstAfterSnapshot() {
+        TermIndex first = shouldNotifyToInstallSnapshot();
+        if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+            // An older snapshot might name a former member of its id, and the entries after that would make it a voter.
+            return first == null ? null : later(first, getServer().getRaftConf().getLogEntryIndex() + 1);
+        }
+        // A group may begin with a seed, which no entry tells of. Before its first commit, all that run have the seed.
+        boolean mayLackSeed = getFollower().getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
+                && getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
+                && !Member.machineOf(getServer()).beganEmpty();
+        return mayLackSeed && heard ? later(first, 1) : first;
+    }
+
+    private TermIndex later(@Nullable TermIndex first, long index) {
+        return first != null && first.getIndex() >= index ? first : TermIndex.valueOf(leaderTerm, index);
     }
 
     /** Ratis makes the request under the division's monitor. */
@@ -647,13 +662,12 @@ final class FollowerFeed extends LogAppenderBase {
         follower.updateLastRpcResponseTime();
         LOG.debug("{}: install {} at {}", this, reply.getResult(), reply.getSnapshotIndex());
         switch (reply.getResult()) {
-            case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
                 follower.setAttemptedToInstallSnapshot();
                 installed(reply.getSnapshotIndex());
             }
             case NOT_LEADER -> heardTerm(reply.getTerm());
-            case IN_PROGRESS -> {
+            case IN_PROGRESS, SNAPSHOT_UNAVAILABLE -> {
                 // It is asked again.
             }
             default -> LOG.error("{}: the follower refuses to install: {}", this, reply.getResult());

@@ -20,6 +20,8 @@ enum FrameKind {
     UNANIMOUS_VOTE(10),
     /** {@link Introductions#progress}, answered by the other node's. */
     PROGRESS(11),
+    /** Asks a leader to prove its term: see {@link VoteKeeper#checkMayFollow}. From feature level 7 on. */
+    PROVE(12),
     /** The answer to a request: a message whose type its kind tells. */
     ANSWER(16),
     /** The request wasn't handled: why, in UTF-8. */

@@ -14,13 +14,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -32,9 +30,10 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.impl.ShortcutDivision;
+import org.apache.ratis.server.impl.PatchedDivision;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +77,7 @@ final class Inbound extends FrameReader {
     private final Outlet outlet;
     private final Desk desk;
     private final Introductions introductions;
+    private final Timing timing;
     private final Map<UUID, Appends> appending = new HashMap<>();
     private final AtomicLong waitingBytes = new AtomicLong();
 
@@ -93,6 +93,7 @@ final class Inbound extends FrameReader {
         this.outlet = outlet;
         this.desk = desk;
         introductions = config.introductions();
+        timing = config.timing();
     }
 
     @Override
@@ -118,26 +119,32 @@ final class Inbound extends FrameReader {
     @Override
     void frame(FrameKind kind, long number, byte[] payload) throws IOException {
         switch (kind) {
-            case ENTRIES -> entries(number, Entries.read(payload), payload.length);
-            case APPEND -> append(number, Frames.parse(AppendEntriesRequestProto.parser(), payload), payload.length);
+            case ENTRIES -> append(number, kind, Entries.read(payload).toRequest(), payload.length);
+            case APPEND ->
+                append(number, kind, Frames.parse(AppendEntriesRequestProto.parser(), payload), payload.length);
             case VOTE, UNANIMOUS_VOTE -> {
                 RequestVoteRequestProto vote = Frames.parse(RequestVoteRequestProto.parser(), payload);
-                aside(number, vote.getServerRequest(), () -> desk.vote(kind, vote));
+                aside(number, vote.getServerRequest(), division -> desk.vote(kind, vote));
             }
             case INSTALL -> {
                 InstallSnapshotRequestProto install = Frames.parse(InstallSnapshotRequestProto.parser(), payload);
-                aside(number, install.getServerRequest(), () -> desk.server().installSnapshot(install));
+                aside(number, install.getServerRequest(), division -> {
+                    heard(install.getLeaderTerm(), division);
+                    return division.installSnapshot(install);
+                });
             }
             case STAND -> {
                 StartLeaderElectionRequestProto stand = Frames.parse(StartLeaderElectionRequestProto.parser(), payload);
-                aside(number, stand.getServerRequest(), () -> desk.stand(stand));
+                aside(number, stand.getServerRequest(), division -> desk.stand(stand));
             }
             case PROGRESS -> {
                 introductions.heard(Introduction.parseFrom(payload));
-                write(
-                        number,
-                        Frames.encode(FrameKind.ANSWER, introductions.progress().toByteArray()));
+                Introduction own = introductions.progress().toBuilder()
+                        .setClock(timing.readClock())
+                        .build();
+                write(number, Frames.encode(FrameKind.ANSWER, own.toByteArray()));
             }
+            case PROVE -> prove(number, TermQuestion.parseFrom(payload));
             case TERMS -> terms(number, TermQuestion.parseFrom(payload));
             case PULSE -> pulse(number, Pulse.parseFrom(payload));
             default -> throw new IOException("a frame of kind " + kind + " isn't a request");
@@ -145,169 +152,130 @@ final class Inbound extends FrameReader {
     }
 
     /** The member that a request is for; null where there is none, and the request is refused. */
-    private @Nullable ShortcutDivision addressee(long number, ByteString peer, Supplier<GroupId> group) {
+    private @Nullable PatchedDivision addressee(long number, ByteString peer, Supplier<GroupId> group) {
         if (!peer.equals(desk.selfBytes())) {
             refuse(number, notAddressed());
             return null;
         }
-        ShortcutDivision division = desk.division(group.get());
+        PatchedDivision division = desk.division(group.get());
         if (division == null) {
             refuse(number, Desk.NOT_OPEN);
         }
         return division;
     }
 
-    private void entries(long number, Entries entries, int bytes) {
-        ShortcutDivision division = addressee(number, entries.follower(), () -> new GroupId(entries.group()));
-        if (division == null) {
-            return;
-        }
-        division.heardCommit(entries.commitIndex());
-        sender = entries.leader();
-        inOrder(
-                number,
-                division,
-                entries.entries().size(),
-                bytes,
-                () -> isKnownLeader(entries.term(), entries.leader(), division),
-                () -> Desk.serve(division, () -> append(entries, division))
-                        .handle((answer, thrown) -> () -> answerEntries(number, entries, division, answer, thrown)));
-    }
-
-    /** Most entries continue the log, and that's all; Ratis looks at the others. */
-    private CompletableFuture<FollowerAnswer> append(Entries entries, ShortcutDivision division) {
-        CompletableFuture<Long> written =
-                division.follow(entries.leaderId(), entries.term(), entries.previous(), entries.entries());
-        if (written != null) {
-            return written.thenApply(index -> FollowerAnswer.taken(
-                    entries.term(), index, division.getRaftLog().getLastCommittedIndex()));
-        }
-        return appendInOrder(entries.toRequest(), division).thenApply(FollowerAnswer::of);
-    }
-
-    private void answerEntries(
-            long number,
-            Entries entries,
-            ShortcutDivision division,
-            @Nullable FollowerAnswer answer,
-            @Nullable Throwable thrown) {
-        if (answer == null) {
-            answer(number, null, thrown);
-            return;
-        }
-        boolean isTaken = answer.result() == AppendResult.SUCCESS;
-        String refusal = isTaken ? unwritten(division, answer.matchIndex()) : null;
-        if (refusal != null) {
-            refuse(number, refusal);
-            return;
-        }
-        write(number, answer.encode());
-        if (isTaken) {
-            division.committed(Math.min(entries.commitIndex(), answer.matchIndex()), entries.term());
-        }
-    }
-
-    private void append(long number, AppendEntriesRequestProto request, int bytes) {
+    private void append(long number, FrameKind kind, AppendEntriesRequestProto request, int bytes) {
         RaftRpcRequestProto envelope = request.getServerRequest();
         sender = envelope.getRequestorId();
-        ShortcutDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
+        PatchedDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
         if (division == null) {
             return;
         }
-        division.heardCommit(request.getLeaderCommit());
-        if (request.getEntriesCount() == 0
-                && division.eventLoops()
-                        .pass(() -> isKnownLeader(request, division) && heartbeat(number, request, division))) {
+        try {
+            desk.checkMayFollow(request);
+        } catch (IOException e) {
+            refuse(number, String.valueOf(e.getMessage()));
             return;
         }
-        inOrder(
-                number,
-                division,
-                request.getEntriesCount(),
-                bytes,
-                () -> isKnownLeader(request, division),
-                () -> Desk.serve(division, () -> appendInOrder(request, division))
-                        .handle((reply, thrown) -> () -> answerAppend(number, division, reply, thrown)));
+        heard(request.getLeaderTerm(), division);
+        Member member = Member.of(division);
+        member.heardCommit(request.getLeaderCommit());
+        // A heartbeat's own field stops at what this member holds.
+        request.getCommitInfosList().forEach(known -> member.heardCommit(known.getCommitIndex()));
+        if (request.getEntriesCount() == 0 && member.eventLoops().pass(() -> heartbeat(number, request, division))) {
+            return;
+        }
+        inOrder(number, kind, request, bytes, division);
     }
 
-    /**
-     * Runs an append behind those that came before, and answers it once it has ended.
-     *
-     * @param append completes with how it is answered, on the event loop
-     */
+    private static void heard(long leaderTerm, Division division) {
+        if (leaderTerm >= division.getInfo().getCurrentTerm()) {
+            Member.of(division).heardLeader();
+        }
+    }
+
+    /** A heartbeat may overtake entries that wait for the disk. False if the member has to write down a term first. */
+    private boolean heartbeat(long number, AppendEntriesRequestProto request, PatchedDivision division) {
+        if (!isKnownLeader(request, division)) {
+            return false;
+        }
+        appendNow(request, division).whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
+        return true;
+    }
+
+    /** Runs an append after those that came before it, and answers it once it has ended. */
     private void inOrder(
-            long number,
-            ShortcutDivision division,
-            int entries,
-            int bytes,
-            BooleanSupplier isKnownLeader,
-            Supplier<CompletableFuture<Runnable>> append) {
+            long number, FrameKind kind, AppendEntriesRequestProto request, int bytes, PatchedDivision division) {
         UUID group = division.getMemberId().getGroupId().getUuid();
         Appends appends = appending.computeIfAbsent(group, id -> new Appends(desk.aside()));
         if (appends.requests > 0 && waitingBytes.get() > WAITING_BYTES_MAX) {
             refuse(number, "too much waits for the disk");
             return;
         }
+        int entries = request.getEntriesCount();
         waitingBytes.addAndGet(bytes);
         appends.requests++;
         appends.bytes += bytes;
         appends.entries += entries;
         Runnable task = () -> {
             waitingBytes.addAndGet(-bytes);
-            append.get()
-                    .thenAccept(answer -> later(() -> {
+            appendNow(request, division)
+                    .whenComplete((reply, thrown) -> later(() -> {
                         appends.bytes -= bytes;
                         appends.entries -= entries;
                         if (--appends.requests == 0) {
                             appending.remove(group);
                         }
-                        answer.run();
+                        answerAppend(number, kind, division, reply, thrown);
                     }));
         };
-        boolean isBegun = division.eventLoops().pass(() -> {
-            if (!isKnownLeader.getAsBoolean()) {
-                return false;
-            }
-            appends.lane.run(task, appends.mayBlock());
-            return true;
-        });
+        boolean isBegun = !appends.mayBlock()
+                && Member.of(division).eventLoops().pass(() -> {
+                    if (!isKnownLeader(request, division)) {
+                        return false;
+                    }
+                    appends.lane.run(task, false);
+                    return true;
+                });
         if (!isBegun) {
-            appends.lane.run(
-                    isKnownLeader.getAsBoolean() ? task : () -> Desk.apartFromEventLoops(division, task), true);
+            appends.lane.run(() -> Desk.apartFromEventLoops(division, task), true);
         }
     }
 
-    /**
-     * A heartbeat may overtake entries that wait for the disk. False where it isn't of the leader that the member follows: it
-     * may have to end an election first, for which nothing waits here.
-     */
-    private boolean heartbeat(long number, AppendEntriesRequestProto request, ShortcutDivision division) {
-        CompletableFuture<AppendEntriesReplyProto> replied;
-        synchronized (division) { // Ratis' own monitor: what it is doesn't change meanwhile.
-            if (!isKnownLeader(request, division)) {
-                return false;
+    private CompletableFuture<AppendEntriesReplyProto> appendNow(
+            AppendEntriesRequestProto request, PatchedDivision division) {
+        return Desk.serve(division, () -> {
+            if (request.getEntriesCount() > 0) {
+                desk.votes().checkHasStartingState(Desk.group(request.getServerRequest()));
             }
-            replied = Desk.serve(division, () -> appendNow(request));
-        }
-        replied.whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
-        return true;
+            try {
+                return division.appendEntriesAsync(request);
+            } catch (IOException e) {
+                if (e.getCause() instanceof IllegalStateException broken
+                        && division.getInfo().isAlive()) {
+                    // The log would refuse each further append as well, until it is opened again.
+                    division.getStateMachine().event().notifyLogFailed(broken, null);
+                }
+                throw e;
+            }
+        });
     }
 
-    /**
-     * Ratis (3.3.0) takes entries that it holds already for appended, also those that aren't on the disk yet: a leader that
-     * sends them twice would count them too early. And a member whose log has failed still answers for what it remembers.
-     */
+    /** A member whose log has failed still answers for the entries that it has in memory: those aren't acknowledged. */
     private void answerAppend(
-            long number, Division division, @Nullable AppendEntriesReplyProto reply, @Nullable Throwable thrown) {
-        if (reply == null || reply.getResult() != AppendResult.SUCCESS) {
-            answer(number, reply, thrown);
+            long number,
+            FrameKind kind,
+            Division division,
+            @Nullable AppendEntriesReplyProto reply,
+            @Nullable Throwable thrown) {
+        boolean isTaken = reply != null && reply.getResult() == AppendResult.SUCCESS;
+        String refusal = reply != null && isTaken ? unwritten(division, reply.getMatchIndex()) : null;
+        if (refusal != null) {
+            refuse(number, refusal);
+        } else if (reply != null && kind == FrameKind.ENTRIES) {
+            write(number, FollowerAnswer.of(reply).encode());
         } else {
-            String refusal = unwritten(division, reply.getMatchIndex());
-            if (refusal != null) {
-                refuse(number, refusal);
-            } else {
-                answer(number, reply, thrown);
-            }
+            answer(number, reply, thrown);
         }
     }
 
@@ -321,47 +289,15 @@ final class Inbound extends FrameReader {
                 : null;
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> appendInOrder(
-            AppendEntriesRequestProto request, Division division) {
-        boolean isNew = request.getEntriesCount() == 0
-                || request.getEntries(0).getIndex() >= division.getRaftLog().getNextIndex();
-        CompletableFuture<AppendEntriesReplyProto> appended = isNew
-                ? appendNow(request)
-                : desk.order()
-                        .run(request.getServerRequest().getRaftGroupId().getId(), division, () -> appendNow(request));
-        return request.getEntriesCount() == 0
-                ? appended
-                : appended.thenApplyAsync(reply -> vouched(reply, request.getLeaderTerm(), division), desk.aside());
-    }
-
-    private static AppendEntriesReplyProto vouched(AppendEntriesReplyProto reply, long term, Division division) {
-        if (reply.getResult() == AppendResult.SUCCESS && !((ShortcutDivision) division).isInTerm(term)) {
-            throw new IllegalStateException("another term has begun since " + term);
-        }
-        return reply;
-    }
-
-    private CompletableFuture<AppendEntriesReplyProto> appendNow(AppendEntriesRequestProto request) {
-        try {
-            return desk.server().appendEntriesAsync(request);
-        } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     /** If not, the member may have to end an election or a leadership first, and to write down the term. */
     private static boolean isKnownLeader(AppendEntriesRequestProto request, Division division) {
-        return isKnownLeader(request.getLeaderTerm(), request.getServerRequest().getRequestorId(), division);
-    }
-
-    private static boolean isKnownLeader(long term, ByteString sender, Division division) {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
         return !info.isLeader()
                 && !info.isCandidate()
-                && info.getCurrentTerm() == term
+                && info.getCurrentTerm() == request.getLeaderTerm()
                 && leader != null
-                && leader.toByteString().equals(sender);
+                && leader.toByteString().equals(request.getServerRequest().getRequestorId());
     }
 
     /** A vote raises the term before it is given: who is still in a leader's term has elected no later one. */
@@ -375,6 +311,17 @@ final class Inbound extends FrameReader {
             answer.addTerms(desk.term(Frames.group(group)));
         }
         write(number, Frames.encode(FrameKind.ANSWER, answer.build().toByteArray()));
+    }
+
+    private void prove(long number, TermQuestion question) throws IOException {
+        if (!question.getPeer().equals(desk.self().toString()) || question.getGroupsCount() != 1) {
+            refuse(number, notAddressed());
+            return;
+        }
+        desk.votes().proveTerm(Frames.group(question.getGroups(0))).thenAccept(term -> {
+            byte[] answer = TermAnswer.newBuilder().addTerms(term).build().toByteArray();
+            later(() -> write(number, Frames.encode(FrameKind.ANSWER, answer)));
+        });
     }
 
     private void pulse(long number, Pulse pulse) throws IOException {
@@ -394,12 +341,15 @@ final class Inbound extends FrameReader {
         write(number, Frames.encode(FrameKind.ANSWER, answer.build().toByteArray()));
     }
 
-    private void aside(long number, RaftRpcRequestProto envelope, Callable<MessageLite> service) {
-        ShortcutDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
+    private void aside(
+            long number,
+            RaftRpcRequestProto envelope,
+            CheckedFunction<PatchedDivision, MessageLite, IOException> service) {
+        PatchedDivision division = addressee(number, envelope.getReplyId(), () -> Desk.group(envelope));
         if (division == null) {
             return;
         }
-        Runnable task = () -> Desk.serve(division, () -> CompletableFuture.completedFuture(service.call()))
+        Runnable task = () -> Desk.serve(division, () -> CompletableFuture.completedFuture(service.apply(division)))
                 .whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
         try {
             desk.aside().execute(() -> Desk.apartFromEventLoops(division, task));

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,6 +42,7 @@ final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final long TICK_MILLIS = 20;
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long PING_AFTER_NANOS = SILENCE_MAX_NANOS / 2;
     private static final long RECONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CROSSING_BYTES_MAX = 4 << 20;
     private static final int ADDRESSES_MAX = 4;
@@ -80,6 +82,7 @@ final class PeerLink {
     private final Pulses pulses = new Pulses(this);
     private long lastNumber;
     private long waitingSinceNanos;
+    private long pingedAtNanos = System.nanoTime();
     private long connectAgainNanos = System.nanoTime();
     private boolean connecting;
     private boolean ticking;
@@ -146,16 +149,19 @@ final class PeerLink {
         }
     }
 
-    /** Exchanges {@link Introductions#progress} where the connection is open; a new one's greeting does the same. Any thread. */
+    /** Exchanges {@link Introductions#progress} and reads the other node's clock; each new connection does so, too. Any thread. */
     void tellProgress() {
         if (!isOpen()) {
             connectIfDue();
             return;
         }
+        long askedAtNanos = System.nanoTime();
         send(Frames.encode(FrameKind.PROGRESS, config.introductions().progress().toByteArray()), new Answer() {
             @Override
             public void arrived(byte[] payload) throws IOException {
-                config.introductions().heard(Introduction.parseFrom(payload));
+                Introduction theirs = Introduction.parseFrom(payload);
+                config.introductions().heard(theirs);
+                config.timing().heardClock(peer.toString(), theirs.getClock(), askedAtNanos);
             }
 
             @Override
@@ -163,6 +169,29 @@ final class PeerLink {
                 LOG.debug("progress isn't told peer={} cause={}", peer, reason);
             }
         });
+    }
+
+    /** The term that the node has proved to lead the group in; -1 if it hasn't. Any thread. */
+    CompletableFuture<Long> askForProof(GroupId group) {
+        CompletableFuture<Long> term = new CompletableFuture<>();
+        TermQuestion question = TermQuestion.newBuilder()
+                .setPeer(peer.toString())
+                .addGroups(Frames.bytes(group))
+                .build();
+        send(Frames.encode(FrameKind.PROVE, question.toByteArray()), new Answer() {
+            @Override
+            public void arrived(byte[] payload) throws IOException {
+                term.complete(TermAnswer.parseFrom(payload).getTermsList().stream()
+                        .findFirst()
+                        .orElse(-1L));
+            }
+
+            @Override
+            public void failed(String reason) {
+                term.complete(-1L);
+            }
+        });
+        return term;
     }
 
     private void sendQuestions() {
@@ -261,6 +290,11 @@ final class PeerLink {
         long now = System.nanoTime();
         if (!awaited.isEmpty() && now - waitingSinceNanos > SILENCE_MAX_NANOS) {
             drop("no answer for " + TimeUnit.NANOSECONDS.toMillis(now - waitingSinceNanos) + " ms");
+        } else if (!awaited.isEmpty()
+                && now - waitingSinceNanos > PING_AFTER_NANOS
+                && now - pingedAtNanos > PING_AFTER_NANOS) {
+            pingedAtNanos = now;
+            tellProgress(); // Answered without the disk: a slow vote doesn't cost the connection.
         }
         if (outlet != null) {
             pulses.beat(appenders, now);
@@ -352,6 +386,7 @@ final class PeerLink {
         List<Parked> now = List.copyOf(parked);
         parked.clear();
         now.forEach(request -> write(opened, request.frame(), request.answer()));
+        tellProgress();
         appenders.forEach(FollowerFeed::notifyLogAppender);
     }
 

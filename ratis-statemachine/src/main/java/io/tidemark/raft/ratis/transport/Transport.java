@@ -44,7 +44,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.server.impl.ShortcutDivision;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -65,7 +64,7 @@ public final class Transport implements RaftServerRpc {
     private final EventLoopGroup loops;
     private final Bootstrap outgoing;
     private final Map<RaftPeerId, PeerLink> links = new ConcurrentHashMap<>();
-    private final AppendOrder appends = new AppendOrder();
+
     private volatile @Nullable Channel accepting;
 
     Transport(RpcType type, TransportConfig config, RaftServer server) {
@@ -100,8 +99,7 @@ public final class Transport implements RaftServerRpc {
                 server,
                 config.isOpen(),
                 config.aside(),
-                config.votes(),
-                appends);
+                config.votes());
         var binding = new ServerBootstrap()
                 .group(loops)
                 .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -169,18 +167,25 @@ public final class Transport implements RaftServerRpc {
                 .connectIfDue();
     }
 
+    /** Whether this node knows of another one. */
+    public boolean hasPeers() {
+        return links.keySet().stream().anyMatch(peer -> !peer.equals(server.getId()));
+    }
+
+    CompletableFuture<Long> askForProof(RaftPeerId leader, GroupId group) {
+        PeerLink link = links.get(leader);
+        return link == null ? CompletableFuture.completedFuture(-1L) : link.askForProof(group);
+    }
+
     /** Tells all nodes that are connected {@link Introductions#progress}. Any thread. */
     public void tellProgress() {
-        links.values().forEach(PeerLink::tellProgress);
+        links.values().stream()
+                .filter(link -> !link.peer().equals(server.getId()))
+                .forEach(PeerLink::tellProgress);
     }
 
     FollowerFeed appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
         return new FollowerFeed(division, leader, follower, link(follower.getPeer()), config.aside());
-    }
-
-    /** The log of this node's member was closed or replaced: no append waits any more for those that came before. */
-    public void forgetAppends(GroupId group) {
-        appends.forget(RaftGroupId.valueOf(group.value()).toByteString());
     }
 
     /**
@@ -203,8 +208,7 @@ public final class Transport implements RaftServerRpc {
         config.votes().checkMayStand(group);
         if (request.getPreVote()) {
             // The candidate syncs its own vote next: event loops that still took it for a follower have to be through.
-            Desk.apartFromEventLoops(
-                    (ShortcutDivision) server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
+            Desk.apartFromEventLoops(server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
         } else {
             config.votes().keep(group); // The candidate has voted for itself.
         }
@@ -240,10 +244,14 @@ public final class Transport implements RaftServerRpc {
             throw new IOException("no address of " + peer);
         }
         CompletableFuture<R> reply = new CompletableFuture<>();
+        long askedAtNanos = System.nanoTime();
+        long timeoutMillis = REQUEST_TIMEOUT_MILLIS + config.timing().electionMillis();
         link.send(kind, request, new PeerLink.Answer() {
             @Override
             public void arrived(byte[] payload) throws IOException {
-                reply.complete(Frames.parse(parser, payload));
+                if (!reply.complete(Frames.parse(parser, payload)) && kind != FrameKind.STAND) {
+                    config.timing().lateVote(Desk.group(envelope), System.nanoTime() - askedAtNanos);
+                }
             }
 
             @Override
@@ -252,14 +260,16 @@ public final class Transport implements RaftServerRpc {
             }
         });
         try {
-            return reply.get(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return reply.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(peer + ": interrupted");
         } catch (TimeoutException e) {
-            throw new IOException(peer + ": no answer within " + REQUEST_TIMEOUT_MILLIS + " ms", e);
+            throw new IOException(peer + ": no answer within " + timeoutMillis + " ms", e);
         } catch (ExecutionException e) {
             throw new IOException(peer + ": no answer", e.getCause());
+        } finally {
+            reply.cancel(false);
         }
     }
 

@@ -31,7 +31,8 @@ public record TransportConfig(
         Predicate<GroupId> isOpen,
         Executor aside,
         VoteKeeper votes,
-        Introductions introductions) {
+        Introductions introductions,
+        Timing timing) {
     private static final String KEY = "io.tidemark.raft.transport";
 
     /** Puts TLS in front of a new connection's handlers, where it is wanted; both nodes show a certificate. */

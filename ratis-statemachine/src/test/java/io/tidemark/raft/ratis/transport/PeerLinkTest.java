@@ -59,7 +59,16 @@ class PeerLinkTest {
 
     private PeerLink link(String address) {
         TransportConfig config = new TransportConfig(
-                new PeerId("a", "00000001"), "127.0.0.1", 0, secret, null, group -> true, aside, group -> {}, NAMELESS);
+                new PeerId("a", "00000001"),
+                "127.0.0.1",
+                0,
+                secret,
+                null,
+                group -> true,
+                aside,
+                group -> {},
+                NAMELESS,
+                Timing.NONE);
         Bootstrap bootstrap = new Bootstrap().channel(NioSocketChannel.class).disableResolver();
         return new PeerLink(RaftPeerId.valueOf("b~00000001"), address, loop, bootstrap, config);
     }
@@ -116,6 +125,7 @@ class PeerLinkTest {
         try (Socket socket = server.accept()) {
             DataInputStream in = greet(socket);
             assertThat(term(in)).isEqualTo(1);
+            payload(in); // Each new connection asks for the other node's clock.
 
             loop.submit(() -> {
                         CompletableFuture.runAsync(() -> send(link, 2), aside).join();

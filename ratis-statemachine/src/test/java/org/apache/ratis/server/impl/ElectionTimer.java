@@ -5,7 +5,7 @@ public final class ElectionTimer {
     private ElectionTimer() {}
 
     /** The follower's time never runs out from now on. False where it has already. */
-    public static boolean stop(ShortcutDivision division) {
+    public static boolean stop(PatchedDivision division) {
         synchronized (division) {
             if (!division.getInfo().isFollower() || division.getInfo().getLeaderId() == null) {
                 return false;

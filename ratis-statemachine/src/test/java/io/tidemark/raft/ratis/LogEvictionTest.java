@@ -18,22 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.ratis.server.raftlog.RaftLogBase;
-import org.apache.ratis.server.raftlog.segmented.LogCache;
 import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogMemoryTest {
+class LogEvictionTest {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
 
-    private static LogCache cache(TestNode node) {
-        return LogCache.of(
-                Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog());
-    }
-
-    /** What others still lack is read from the files then. */
     @Test
-    void aLogGoesOnWithoutWhatItLetGoOf(@TempDir Path directory) {
+    void aFollowerCatchesUpFromSegmentsThatHaveLeftTheCache(@TempDir Path directory) {
         Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
         List<TestNode> members = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
@@ -50,19 +43,6 @@ class LogMemoryTest {
             Await.until(() -> away.count(GROUP) == 1, () -> "nothing applied");
             away.close();
             put(members, 20);
-            for (TestNode node : members) {
-                if (node.isOpen()) {
-                    LogCache cache = cache(node);
-                    Await.until(() -> cache.bytes() < 13 << 20, cache::bytes); // Most of it goes unasked.
-                    assertThat(cache.bytes()).isGreaterThan(1 << 20);
-                    Await.until(
-                            () -> {
-                                cache.release();
-                                return cache.bytes() < 100_000;
-                            },
-                            cache::bytes);
-                }
-            }
 
             away.open();
             away.start(GROUP, founders);
@@ -80,6 +60,7 @@ class LogMemoryTest {
         TestNode node = new TestNode(new PeerId("n1", "00000001"), directory, new ConcurrentHashMap<>()).open();
         node.start(GROUP, List.of(node.peer()));
         put(List.of(node), 1);
+        put(List.of(node), 4); // The closed segment stays in the cache: it was still being written when it was rolled.
         RaftLogBase log = (RaftLogBase)
                 Objects.requireNonNull(node.host().calls().division(GROUP)).getRaftLog();
         AwaitToRun eviction = (AwaitToRun) value(field(log.getClass(), "cacheEviction"), log);
@@ -88,15 +69,19 @@ class LogMemoryTest {
         Await.result(CompletableFuture.runAsync(() -> {
             lock.writeLock().lock();
             try {
-                eviction.signal();
-                Await.until(lock::hasQueuedThreads, () -> "no eviction");
+                Await.until(
+                        () -> {
+                            eviction.signal();
+                            return lock.hasQueuedThreads();
+                        },
+                        () -> "no eviction");
                 eviction.close(); // As the log does when it closes.
             } finally {
                 lock.writeLock().unlock();
             }
         }));
 
-        assertThat(put(List.of(node), 1)).isEqualTo(2);
+        assertThat(put(List.of(node), 1)).isEqualTo(6);
         node.close();
     }
 

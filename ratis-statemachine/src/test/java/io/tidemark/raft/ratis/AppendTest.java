@@ -1,10 +1,15 @@
 package io.tidemark.raft.ratis;
 
+import static org.apache.ratis.server.impl.PrivateFields.field;
+import static org.apache.ratis.server.impl.PrivateFields.set;
+import static org.apache.ratis.server.impl.PrivateFields.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
@@ -17,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -24,8 +30,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -33,6 +43,9 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower between two leaders, which are this test: they speak the protocol of the connections. */
-class RepeatedAppendTest {
+class AppendTest {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
     private static final PeerId FOLLOWER = PeerId.parse("follower~00000001");
     private static final PeerId FIRST = PeerId.parse("first~00000001");
@@ -164,6 +177,108 @@ class RepeatedAppendTest {
             assertThat(Await.result(reply).getResult()).isEqualTo(AppendResult.SUCCESS);
             assertThat(Await.result(reply).getMatchIndex()).isEqualTo(8);
         }
+    }
+
+    /** The candidate's election waits for silent voters. Ratis' append would wait for it, and truncate whatever came meanwhile. */
+    @Test
+    void aLateAppendOfAFormerTermLeavesTheLogAlone() {
+        assertThat(Await.result(send(append(FIRST, 1, 0, 4))).getMatchIndex()).isEqualTo(4);
+        Await.until(() -> division().getInfo().isCandidate(), () -> division().getInfo());
+        CompletableFuture<AppendEntriesReplyProto> late = send(append(FIRST, 1, 5, 5));
+        Await.until(() -> division().getInfo().getLeaderId() != null, () -> late);
+
+        assertThat(Await.result(send(append(SECOND, 2, 5, 6))).getMatchIndex()).isEqualTo(6);
+        Await.result(late.handle((reply, refusal) -> true));
+
+        assertThat(division().getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 6));
+    }
+
+    @Test
+    void aCommittedEntryIsNeverTruncated() {
+        Await.result(send(append(FIRST, 1, 0, 4).toBuilder().setLeaderCommit(4).build()));
+        RaftLog log = division().getRaftLog();
+
+        assertThatThrownBy(() -> log.append(List.of(entry(2, 3)))).hasMessageContaining("committed entry 3");
+
+        assertThat(log.getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(1, 4));
+    }
+
+    @Test
+    void aHeartbeatWithoutAPreviousEntryCommitsNothing() {
+        Await.result(send(append(FIRST, 1, 0, 0)));
+
+        Await.result(
+                send(append(SECOND, 2, 0, -1).toBuilder().setLeaderCommit(3).build()));
+
+        assertThat(division().getRaftLog().getLastCommittedIndex()).isEqualTo(-1);
+    }
+
+    @Test
+    void repeatedEntriesLeaveALaterConfigurationInForce() {
+        Await.result(send(append(FIRST, 1, 0, 4).toBuilder()
+                .addEntries(configuration(1, 5, FIRST, FOLLOWER))
+                .build()));
+
+        assertThat(Await.result(send(append(FIRST, 1, 3, 4))).getMatchIndex()).isEqualTo(4);
+
+        assertThat(division().getRaftConf().getLogEntryIndex()).isEqualTo(5);
+    }
+
+    @Test
+    void anInstallNoticeOfAFormerTermLeavesTheConfigurationAlone() throws IOException {
+        AppendEntriesRequestProto append = append(SECOND, 2, 0, 4).toBuilder()
+                .addEntries(configuration(2, 5, SECOND, FOLLOWER))
+                .build();
+        Await.result(send(append));
+
+        ((RaftServerProtocol) division())
+                .installSnapshot(InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(append(FIRST, 1, 0, 0).getServerRequest())
+                        .setLeaderTerm(1)
+                        .setNotification(InstallSnapshotRequestProto.NotificationProto.getDefaultInstance())
+                        .setLastRaftConfigurationLogEntryProto(configuration(1, 7, FIRST, FOLLOWER))
+                        .build());
+
+        assertThat(division().getRaftConf().getLogEntryIndex()).isEqualTo(5);
+    }
+
+    /** Such as a log with an empty open segment before an install, which takes no entry any more. */
+    @Test
+    void aMemberWhoseAppendThrowsIsOpenedAgain() {
+        Await.result(send(append(FIRST, 1, 0, 4)));
+
+        Division broken = division();
+        Object cache = value(field(broken.getRaftLog().getClass(), "cache"), broken.getRaftLog());
+        Object segment = value(field(cache.getClass(), "openSegment"), cache);
+        set(field(segment.getClass(), "isOpen"), segment, false);
+
+        Await.available(
+                () -> Await.result(send(append(FIRST, 1, 5, 5)).exceptionally(refusal -> {
+                    throw new UnavailableException(UnavailableException.Reason.NOT_HOSTED, refusal.toString());
+                })),
+                node.group(GROUP)::leadership);
+
+        assertThat(division()).isNotSameAs(broken);
+        assertThat(lastIndex()).isEqualTo(5);
+    }
+
+    private LogEntryProto configuration(long term, long index, PeerId... voters) {
+        RaftConfigurationProto.Builder members = RaftConfigurationProto.newBuilder();
+        for (PeerId voter : voters) {
+            members.addPeers(RaftPeerProto.newBuilder()
+                    .setId(ByteString.copyFromUtf8(voter.toString()))
+                    .setAddress("127.0.0.1:" + silent.getLocalPort())
+                    .setStartupRole(RaftPeerRole.FOLLOWER));
+        }
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build();
+    }
+
+    private Division division() {
+        return Objects.requireNonNull(node.host().calls().division(GROUP));
     }
 
     private long lastIndex() {

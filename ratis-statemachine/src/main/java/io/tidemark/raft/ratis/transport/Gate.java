@@ -1,4 +1,4 @@
-package org.apache.ratis.server.impl;
+package io.tidemark.raft.ratis.transport;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,0 +1,143 @@
+package io.tidemark.raft.ratis;
+
+import io.tidemark.raft.ratis.proto.ClockReading;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time that entries are stamped with, and that messages expire by. It is this node's wall clock while that agrees with the
+ * other nodes' clocks; otherwise it is the agreed time, continued by the monotonic clock. Any thread.
+ *
+ * <pre>
+ * clocks known   the agreed time
+ * three or more  their median
+ * two            the one that hasn't jumped; at a start, the other node's agreed time, or else the earlier clock
+ * one            this node's; a jump is followed after a minute
+ * </pre>
+ *
+ * Each clock is kept as its offset from this node's monotonic clock.
+ */
+final class ClusterClock {
+    static final long TOLERANCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
+
+    /** A reading is off by up to half of its round trip. */
+    private static final long ROUND_TRIP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long READING_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long JUMP_FOLLOWED_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long a start waits for another node's clock. */
+    private static final long FIRST_READING_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Reading(long offsetNanos, long atNanos) {}
+
+    private final LongSupplier wall;
+    private final LongSupplier monotonic;
+    private final long startedAtNanos;
+    private volatile long agreedOffsetNanos;
+    private volatile boolean isCompared;
+
+    // Guarded by this.
+    private final Map<String, Reading> others = new HashMap<>();
+    private boolean isWrong;
+    private long wrongSinceNanos;
+
+    /** @param wall since the epoch */
+    ClusterClock(LongSupplier wall, LongSupplier monotonic) {
+        this.wall = wall;
+        this.monotonic = monotonic;
+        startedAtNanos = monotonic.getAsLong();
+        agreedOffsetNanos = ownOffset();
+    }
+
+    /** Since the epoch. */
+    long nowNanos() {
+        long own = wall.getAsLong();
+        long agreed = monotonic.getAsLong() + agreedOffsetNanos;
+        return agree(own, agreed) ? own : agreed;
+    }
+
+    /** Whether this clock was compared with another node's since the start, or has waited for that in vain. */
+    boolean isCompared() {
+        return isCompared || monotonic.getAsLong() - startedAtNanos > FIRST_READING_NANOS;
+    }
+
+    ClockReading read() {
+        return ClockReading.newBuilder()
+                .setWallNanos(wall.getAsLong())
+                .setAgreedNanos(isCompared ? nowNanos() : 0)
+                .build();
+    }
+
+    synchronized void heard(String peer, ClockReading reading, long askedAtNanos) {
+        long now = monotonic.getAsLong();
+        if (now - askedAtNanos > ROUND_TRIP_MAX_NANOS) {
+            return;
+        }
+        long readAtNanos = askedAtNanos + (now - askedAtNanos) / 2;
+        if (reading.getWallNanos() != 0) {
+            long offset = reading.getWallNanos() - readAtNanos;
+            others.put(peer, new Reading(offset, now));
+            if (!isCompared && !agree(offset, ownOffset())) {
+                agreedOffsetNanos = reading.getAgreedNanos() != 0
+                        ? reading.getAgreedNanos() - readAtNanos
+                        : Math.min(offset, ownOffset());
+            }
+            review();
+        }
+        isCompared = true;
+    }
+
+    /** Called about once a second. */
+    synchronized void review() {
+        long now = monotonic.getAsLong();
+        others.values().removeIf(reading -> now - reading.atNanos > READING_COUNTS_NANOS);
+        long own = ownOffset();
+        long agreed = agreedOffset(own, now);
+        boolean wasWrong = isWrong;
+        isWrong = !agree(own, agreed);
+        agreedOffsetNanos = isWrong ? agreed : own;
+        if (isWrong && !wasWrong) {
+            wrongSinceNanos = now;
+            LOG.warn(
+                    "this node's clock is wrong: it is {} s {} {}",
+                    Duration.ofNanos(own - agreed).abs().toSeconds(),
+                    own > agreed ? "ahead of" : "behind",
+                    others.isEmpty()
+                            ? "the time before its jump, which is used for another minute"
+                            : "the cluster's time, which is used instead");
+        } else if (wasWrong && !isWrong) {
+            LOG.info("this node's clock is used again");
+        }
+    }
+
+    private long agreedOffset(long own, long now) {
+        if (others.isEmpty()) {
+            return isWrong && now - wrongSinceNanos > JUMP_FOLLOWED_AFTER_NANOS ? own : agreedOffsetNanos;
+        }
+        long[] offsets = LongStream.concat(
+                        LongStream.of(own), others.values().stream().mapToLong(Reading::offsetNanos))
+                .sorted()
+                .toArray();
+        long lower = offsets[(offsets.length - 1) / 2];
+        long upper = offsets[offsets.length / 2];
+        long closer = Math.abs(lower - agreedOffsetNanos) <= Math.abs(upper - agreedOffsetNanos) ? lower : upper;
+        return agree(lower, upper) || agree(closer, agreedOffsetNanos) ? closer : agreedOffsetNanos;
+    }
+
+    private long ownOffset() {
+        return wall.getAsLong() - monotonic.getAsLong();
+    }
+
+    private static boolean agree(long one, long other) {
+        return Math.abs(one - other) <= TOLERANCE_NANOS;
+    }
+}

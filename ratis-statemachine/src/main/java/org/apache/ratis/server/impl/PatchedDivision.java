@@ -1,0 +1,242 @@
+package org.apache.ratis.server.impl;
+
+import static org.apache.ratis.server.impl.PrivateFields.field;
+import static org.apache.ratis.server.impl.PrivateFields.set;
+import static org.apache.ratis.server.impl.PrivateFields.value;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A division of Ratis 3.3.0 with its defects mended; docs/ratis.md lists each with its test. The term, the vote, the role and
+ * the log change only under the division's monitor.
+ */
+public final class PatchedDivision extends RaftServerImpl {
+    private static final Field UPDATER_STATE = field(StateMachineUpdater.class, "state");
+    private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final LongSupplier electionMillis;
+    private volatile @Nullable StateMachineUpdater updater;
+
+    /** Complete once all appends so far have reached the disk or failed. Guarded by the monitor. */
+    private CompletableFuture<?> written = DONE;
+
+    PatchedDivision(RaftGroup group, StateMachine machine, RaftServerProxy server, LongSupplier electionMillis)
+            throws IOException {
+        super(group, machine, server, StartupOption.RECOVER);
+        this.electionMillis = electionMillis;
+    }
+
+    @Override
+    boolean start() throws IOException {
+        boolean isStarted = super.start();
+        updater = getState().getStateMachineUpdater();
+        ApplySignal.install(getState().getStateMachineUpdater());
+        return isStarted;
+    }
+
+    /**
+     * Checks and appends in one step: Ratis releases the monitor between the two, and would then truncate the entries of a
+     * leader that was elected meanwhile. It also acknowledges repeated entries that are still only in memory.
+     */
+    @Override
+    public synchronized CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
+            throws IOException {
+        int count = request.getEntriesCount();
+        // Without a previous entry, Ratis commits one entry more than the request has checked.
+        long checked = count > 0
+                ? request.getEntries(count - 1).getIndex()
+                : request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
+        AppendEntriesRequestProto bounded = request.getLeaderCommit() > checked
+                ? request.toBuilder().setLeaderCommit(checked).build()
+                : request;
+        if (count == 0) {
+            return super.appendEntriesAsync(bounded);
+        }
+        TermIndex last = TermIndex.valueOf(request.getEntries(count - 1));
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                getRaftLog().contains(last) ? repeat(bounded, last) : super.appendEntriesAsync(bounded);
+        CompletableFuture<AppendEntriesReplyProto> ordered = written.thenCompose(earlier -> reply);
+        written = ordered.handle((done, thrown) -> null);
+        return ordered;
+    }
+
+    /** Takes entries that the log holds already as a heartbeat: Ratis would forget the configurations after them. */
+    private CompletableFuture<AppendEntriesReplyProto> repeat(AppendEntriesRequestProto request, TermIndex last)
+            throws IOException {
+        return super.appendEntriesAsync(request.toBuilder()
+                        .clearEntries()
+                        .setPreviousLog(last.toProto())
+                        .build())
+                .thenApply(reply -> reply.getResult() != AppendResult.SUCCESS
+                        ? reply
+                        : reply.toBuilder()
+                                .setMatchIndex(last.getIndex())
+                                .setNextIndex(last.getIndex() + 1)
+                                .build());
+    }
+
+    /** Comes before the truncation, which an exception prevents. */
+    @Override
+    void notifyTruncatedLogEntry(LogEntryProto entry) {
+        if (entry.getIndex() <= getRaftLog().getLastCommittedIndex()) {
+            throw new IllegalStateException(
+                    getMemberId() + ": committed entry " + entry.getIndex() + " isn't truncated");
+        }
+        super.notifyTruncatedLogEntry(entry);
+    }
+
+    /** Nobody waits for the former role's thread: the caller holds the monitor, which that thread may need. */
+    @Override
+    synchronized CompletableFuture<Void> changeToFollowerAndPersistMetadata(
+            long term, boolean allowListener, Object reason) throws IOException {
+        super.changeToFollowerAndPersistMetadata(term, allowListener, reason);
+        return DONE;
+    }
+
+    /** Ratis takes the configuration from each notice, also from a late one and from one that it refuses. */
+    @Override
+    public synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+            throws IOException {
+        boolean isLate = request.getLeaderTerm() < getInfo().getCurrentTerm()
+                || request.getLastRaftConfigurationLogEntryProto().getIndex()
+                        < getRaftConf().getLogEntryIndex();
+        InstallSnapshotReplyProto reply = super.installSnapshot(
+                isLate
+                        ? request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build()
+                        : request);
+        if (reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
+            written = DONE; // Ratis has dropped the writes that were queued.
+        }
+        return reply;
+    }
+
+    /**
+     * The candidate has a configuration in which this member votes. A listener that hasn't heard of its promotion would refuse,
+     * and if the others are no majority without it, nobody could lead and tell it.
+     */
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        synchronized (this) {
+            if (isRunning() && getRole().getCurrentRole() == RaftPeerRole.LISTENER) {
+                getRole().shutdownFollowerState();
+                getRole().transitionRole(RaftPeerRole.FOLLOWER);
+                getRole().startFollowerState(this, "a candidate counts on its vote");
+            }
+        }
+        return super.requestVote(request);
+    }
+
+    @Override
+    synchronized void changeToCandidate(boolean isForced) {
+        getRole().setLeaderElectionPause(true); // Ratis starts no election of its own.
+        super.changeToCandidate(isForced);
+        Candidacy.start(this, isForced);
+    }
+
+    /**
+     * While a listener becomes a voter, both configurations name it, in different roles. Ratis would give it two appenders and
+     * fail half way, as a leader that leads nobody. So it counts as a voter alone.
+     */
+    @Override
+    synchronized void changeToLeader() {
+        RaftConfigurationImpl known = getRaftConf();
+        Collection<RaftPeer> voters = known.getAllPeers(RaftPeerRole.FOLLOWER);
+        Collection<RaftPeer> listened = known.getPreviousPeers(RaftPeerRole.LISTENER);
+        List<RaftPeer> listening =
+                listened.stream().filter(peer -> !voters.contains(peer)).toList();
+        if (listening.size() < listened.size()) {
+            getState().truncate(known.getLogEntryIndex());
+            getState()
+                    .setRaftConf(RaftConfigurationImpl.newBuilder()
+                            .setLogEntryIndex(known.getLogEntryIndex())
+                            .setConf(
+                                    known.getCurrentPeers(RaftPeerRole.FOLLOWER),
+                                    known.getCurrentPeers(RaftPeerRole.LISTENER))
+                            .setOldConf(known.getPreviousPeers(RaftPeerRole.FOLLOWER), listening)
+                            .build());
+        }
+        super.changeToLeader();
+    }
+
+    /** Ratis' timeouts are fixed, and elect nobody if an election takes longer. The heartbeat interval stays fixed. */
+    @Override
+    TimeDuration getRandomElectionTimeout() {
+        TimeDuration fixed = super.getRandomElectionTimeout();
+        return fixed.multiply(
+                1 + (double) electionMillis.getAsLong() / properties().minRpcTimeoutMs());
+    }
+
+    @Override
+    int getMaxTimeoutMs() {
+        return super.getMaxTimeoutMs() + (int) electionMillis.getAsLong();
+    }
+
+    /** An updater that fails while another thread closes the division would spin, and that thread wait for it, for ever. */
+    @Override
+    public void close() {
+        super.close();
+        StateMachineUpdater started = updater;
+        if (started != null && value(UPDATER_STATE, started) == StateMachineUpdater.State.EXCEPTION) {
+            set(UPDATER_STATE, started, StateMachineUpdater.State.STOP);
+        }
+    }
+
+    /** Resets the election timer as a heartbeat does. Does nothing unless the member follows. */
+    public void heardLeader() {
+        updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE);
+    }
+
+    /** Acts as if this leader had been silent for an election timeout, until it is heard. False unless the member follows it. */
+    public synchronized boolean doubt(RaftPeerId leader) {
+        FollowerState follower = getRole().getFollowerState().orElse(null);
+        if (follower == null
+                || !getInfo().isFollower()
+                || !leader.equals(getInfo().getLeaderId())) {
+            return false;
+        }
+        set(
+                LAST_HEARD,
+                follower,
+                Timestamp.currentTime().addTimeMs(-properties().minRpcTimeoutMs()));
+        return true;
+    }
+
+    /** Starts a pre-vote, unless the member has heard a leader or given a vote lately. */
+    public synchronized void standIfInDoubt() {
+        FollowerState follower = getRole().getFollowerState().orElse(null);
+        if (follower != null
+                && isRunning()
+                && getInfo().isFollower()
+                && !follower.isCurrentLeaderValid()
+                && follower.getOutstandingOp() == 0) {
+            changeToCandidate(false);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.tidemark.raft.ratis;
+
+import static io.tidemark.raft.ratis.TestGroup.ID;
+import static io.tidemark.raft.ratis.TestGroup.division;
+import static io.tidemark.raft.ratis.TestGroup.term;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.raft.Peer;
+import io.tidemark.raft.ratis.proto.Introduction;
+import io.tidemark.raft.ratis.transport.Introductions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.server.impl.ElectionTimer;
+import org.apache.ratis.server.impl.PatchedDivision;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** A running majority gets a leader. */
+@Execution(ExecutionMode.CONCURRENT)
+class ElectionTest {
+    private TestGroup group;
+    private TestNode leader;
+    private List<TestNode> followers;
+
+    @BeforeEach
+    void form(@TempDir Path directory) {
+        group = new TestGroup(directory, 3).form();
+        leader = group.leader();
+        followers = group.allBut(leader);
+    }
+
+    @AfterEach
+    void close() {
+        group.close();
+    }
+
+    @Test
+    void aCandidateThatCouldNotWriteItsVoteStandsAgain() throws IOException {
+        long term = term(leader);
+        for (TestNode follower : followers) {
+            Files.createDirectories(voteDraft(follower).resolve("in the way"));
+        }
+        leader.close();
+        Await.until(() -> followers.stream().allMatch(node -> term(node) > term + 1), group::states);
+
+        for (TestNode follower : followers) {
+            Files.delete(voteDraft(follower).resolve("in the way"));
+            Files.deleteIfExists(voteDraft(follower));
+        }
+
+        assertThat(group.put()).isGreaterThan(1);
+    }
+
+    private static Path voteDraft(TestNode node) {
+        return node.directory().resolve("groups/" + ID + "/current/raft-meta.tmp");
+    }
+
+    /** A vote for another candidate holds the monitor, too: both would write one file, and the older term might stay. */
+    @Test
+    void aCandidateRaisesItsTermOnlyUnderTheMonitor() {
+        TestNode candidate = followers.get(0);
+        PatchedDivision voter = division(followers.get(1));
+        Await.until(() -> ElectionTimer.stop(voter), group::states);
+        CompletableFuture<Long> heldInTerm = new CompletableFuture<>();
+        CompletableFuture<Void> isReleased = new CompletableFuture<>();
+        synchronized (voter) { // It answers the pre-vote only when the candidate's monitor is taken.
+            leader.host().stop(ID).join();
+            Await.until(() -> division(candidate).getInfo().getLeaderId() == null, () -> "no candidate");
+            new Thread(() -> {
+                        synchronized (division(candidate)) {
+                            heldInTerm.complete(term(candidate));
+                            isReleased.join();
+                        }
+                    })
+                    .start();
+            Await.result(heldInTerm);
+        }
+        try {
+            Await.never(Duration.ofSeconds(1), () -> term(candidate) > heldInTerm.join(), () -> "the term has risen");
+        } finally {
+            isReleased.complete(null);
+        }
+
+        assertThat(group.put()).isGreaterThan(1);
+    }
+
+    @Test
+    void slowDisksElectALeader() {
+        followers.forEach(node -> node.disk = slow(700));
+
+        leader.close();
+
+        assertThat(group.put()).isGreaterThan(1);
+    }
+
+    /** The candidate's own disk says nothing of that, and the vote takes longer than a connection may be silent. */
+    @Test
+    void aVoterWithAVerySlowDiskIsWaitedFor() {
+        PatchedDivision voter = division(followers.get(1));
+        Await.until(() -> ElectionTimer.stop(voter), group::states);
+        followers.get(1).disk = slow(2200);
+
+        leader.close();
+
+        Await.until(() -> followers.get(0).leads(ID), group::states);
+    }
+
+    private static Disk slow(long millis) {
+        return path -> {
+            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            while (System.nanoTime() < endNanos && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(endNanos - System.nanoTime());
+            }
+        };
+    }
+
+    @Test
+    void twoVotersDoNotChangeAtOnce() {
+        List<Peer> alone = List.of(leader.peer());
+
+        assertThatThrownBy(() -> Await.result(leader.host().changeMembers(ID, group.peers, alone)))
+                .hasMessageContaining("one voter changes at a time");
+    }
+
+    /** The copy may have voted for a later leader, which the third member follows. */
+    @Test
+    void anOlderCopyFollowsOnlyALeaderThatTheOthersConfirm() {
+        TestNode copy = followers.get(0);
+        TestNode third = followers.get(1);
+        copy.featureLevel = 7;
+        copy.host().stop(ID).join();
+        copy.host()
+                .runs()
+                .heard(Introduction.newBuilder()
+                        .setReceiver(Introductions.digest(copy.id().toString()))
+                        .addReceiverRuns(1)
+                        .build());
+        long before = group.put();
+        TestNode stale = group.leader();
+        TestNode other = stale == leader ? third : leader;
+        // As a leader whose clock has stood still: it doesn't notice that nobody answers.
+        stale.host().timing().elections().lateVote(TimeUnit.SECONDS.toNanos(8), System.nanoTime());
+        other.host().stop(ID).join();
+
+        copy.start(ID, group.peers);
+        CompletableFuture<Long> answer = stale.group(ID).propose(Register.Put.of("m"));
+
+        Await.never(Duration.ofSeconds(2), () -> answer.isDone() || copy.host().hasCaughtUp(ID), group::states);
+        other.start(ID, group.peers);
+        Await.until(() -> copy.host().hasCaughtUp(ID) && copy.count(ID) >= before, group::states);
+    }
+}

@@ -1,0 +1,74 @@
+package io.tidemark.raft.ratis;
+
+import io.tidemark.raft.Group;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Peer;
+import io.tidemark.raft.PeerId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.apache.ratis.server.impl.PatchedDivision;
+
+/** Real hosts in one JVM, for one group. */
+final class TestGroup implements AutoCloseable {
+    static final GroupId ID = new GroupId(new UUID(21, 22));
+
+    final List<TestNode> nodes;
+    final List<Peer> peers;
+
+    /** The nodes are open, and none has started the group. */
+    TestGroup(Path directory, int count) {
+        Map<PeerId, TestNode> all = new ConcurrentHashMap<>();
+        nodes = IntStream.rangeClosed(1, count)
+                .mapToObj(i -> new TestNode(new PeerId("n" + i, "0000000" + i), directory, all).open())
+                .toList();
+        peers = nodes.stream().map(TestNode::peer).toList();
+    }
+
+    /** All nodes found the group, and apply a first command. */
+    TestGroup form() {
+        nodes.forEach(node -> node.start(ID, peers));
+        put();
+        Await.until(() -> nodes.stream().allMatch(node -> node.count(ID) > 0), this::states);
+        return this;
+    }
+
+    TestNode leader() {
+        Await.until(() -> nodes.stream().anyMatch(node -> node.leads(ID)), this::states);
+        return nodes.stream().filter(node -> node.leads(ID)).findFirst().orElseGet(this::leader);
+    }
+
+    List<TestNode> allBut(TestNode one) {
+        return nodes.stream().filter(node -> node != one).toList();
+    }
+
+    /** The number that it was stored under. It is repeated if its leader goes meanwhile. */
+    long put() {
+        return Await.available(() -> Await.result(leader().group(ID).propose(Register.Put.of("m"))), this::states);
+    }
+
+    static long term(TestNode node) {
+        return node.group(ID).leadership().term();
+    }
+
+    static PatchedDivision division(TestNode node) {
+        return (PatchedDivision) Objects.requireNonNull(node.host().calls().division(ID));
+    }
+
+    Object states() {
+        return nodes.stream()
+                .filter(TestNode::isOpen)
+                .map(node -> node.host().find(ID).map(Group::status))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.disk = Disk.REAL);
+        nodes.forEach(TestNode::close);
+    }
+}
