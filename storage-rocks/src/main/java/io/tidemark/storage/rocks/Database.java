@@ -16,6 +16,8 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
@@ -51,7 +53,10 @@ final class Database {
     /** RocksDB's {@code format_version}. Older builds can't read a higher one: raise it only together with the store's format. */
     static final int TABLE_FORMAT = 7;
 
-    private static final String DEFAULT_FAMILY = "default";
+    static final String DEFAULT_FAMILY = "default";
+    static final int OPEN_FILES_MAX = 1024;
+
+    private static final long FLUSH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MIN_BLOB_BYTES = 256;
 
     /** Unflushed ones of a table: the first read behind each sorts them all again. */
@@ -74,12 +79,14 @@ final class Database {
     private final WriteOptions withoutLog;
     private final WriteOptions synced;
     private final FlushOptions wholeFlush;
+    private final FlushMarker marker;
     private boolean open = true;
     private volatile boolean failing;
     private volatile boolean damaged;
 
     Database(Path directory, List<Table> tables, RocksOptions options) {
         NativeLibrary.load(options);
+        StartCheck.run(directory);
         List<Table> all = allTables(directory, tables);
         try {
             LRUCache cache = own(new LRUCache(options.blockCacheBytes()));
@@ -109,6 +116,7 @@ final class Database {
             withoutLog = own(new WriteOptions().setDisableWAL(true));
             synced = own(new WriteOptions().setSync(true));
             wholeFlush = own(new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true));
+            marker = new FlushMarker(rocks, handles.get(1), withoutLog);
         } catch (RocksDBException e) {
             freeAll();
             throw Failures.ofRead("open " + directory, e);
@@ -228,7 +236,12 @@ final class Database {
     /** For one who keeps the database from being closed: inside it, a flush holds up {@link #exclusively} and all behind that. */
     void flushWhileKeptOpen() {
         try {
+            long written = marker.write();
             rocks.flush(wholeFlush, handles);
+            while (!marker.isOnDisk(written)) {
+                LockSupport.parkNanos(FLUSH_PAUSE_NANOS);
+                rocks.flush(wholeFlush, handles); // Waits again, and throws if the flush has failed meanwhile.
+            }
             failing = false;
         } catch (RocksDBException e) {
             throw writeFailure("flush", e);
@@ -303,7 +316,7 @@ final class Database {
         return all;
     }
 
-    private static List<String> familiesOnDisk(Path directory) {
+    static List<String> familiesOnDisk(Path directory) {
         try (Options options = new Options()) {
             return RocksDB.listColumnFamilies(options, directory.toString()).stream()
                     .map(name -> Bytes.wrap(name).utf8())
@@ -330,7 +343,10 @@ final class Database {
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setMaxBackgroundJobs(options.backgroundJobs())
-                .setMaxOpenFiles(1024)
+                .setMaxOpenFiles(OPEN_FILES_MAX)
+                // Or the first row in RocksDB's log reserves a whole write buffer's size, when a full disk is being
+                // relieved.
+                .setAllowFAllocate(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(5)
                 .setStatsDumpPeriodSec(0);

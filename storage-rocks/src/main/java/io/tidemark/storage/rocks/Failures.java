@@ -39,14 +39,17 @@ final class Failures {
     /** The exception for a failed read. */
     static RuntimeException ofRead(String what, RocksDBException e) {
         if (NEWER.matcher(message(e)).find()) {
-            return new NewerFormatException(
-                    "a newer version of RocksDB has written the store; start the build that wrote it. "
-                            + describe(what, e));
+            return newer(describe(what, e));
         }
         if (isDamage(e)) {
             return new CorruptException(describe(what, e), e);
         }
         return code(e) == Status.Code.Incomplete ? new NotInMemoryException(what, e) : of(what, e);
+    }
+
+    static NewerFormatException newer(String evidence) {
+        return new NewerFormatException(
+                "A newer version of RocksDB has written the store: start the build that wrote it. " + evidence);
     }
 
     /** Never a {@link CorruptException}: a write that fails for damage elsewhere says nothing about its own range. */
@@ -72,8 +75,8 @@ final class Failures {
     }
 
     /** RocksDB's Java has no name for the subcode {@code PathNotFound}, and the text for ENOENT depends on the locale. */
-    private static boolean isMissingFile(RocksDBException e) {
-        return e.getStatus().getSubCode() == Status.SubCode.Undefined;
+    static boolean isMissingFile(RocksDBException e) {
+        return code(e) == Status.Code.IOError && e.getStatus().getSubCode() == Status.SubCode.Undefined;
     }
 
     private static Status.Code code(RocksDBException e) {

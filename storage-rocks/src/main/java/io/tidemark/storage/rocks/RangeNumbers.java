@@ -19,6 +19,7 @@ import java.util.TreeMap;
  *   2              there where deleted ranges leave no files behind; a store of before may have some
  *   3, owner       the number of the range with changes that are being made to the owner's (4)
  *   4, table       the version of the table's rows (4); 1 where there is none
+ *   5              the sequence number of the {@link FlushMarker} (8)
  * </pre>
  */
 final class RangeNumbers {
@@ -31,6 +32,7 @@ final class RangeNumbers {
     private static final Bytes NOTHING_LEAKED_KEY = new BytesWriter(1).u8(2).toBytes();
     private static final Bytes AMENDED_PREFIX = new BytesWriter(1).u8(3).toBytes();
     private static final Bytes VERSION_PREFIX = new BytesWriter(1).u8(4).toBytes();
+    static final Bytes FLUSH_MARKER_KEY = new BytesWriter(1).u8(5).toBytes();
 
     private final Database database;
     private int next;

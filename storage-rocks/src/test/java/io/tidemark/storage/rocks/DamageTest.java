@@ -14,6 +14,7 @@ import io.tidemark.storage.View;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.rocksdb.Status;
 
 /** Each way in which stored bytes are lost is reported as damage, wherever it is met. */
 class DamageTest {
-    private static final Table LARGE = new Table("large", Table.Values.LARGE);
+    private static final Table LARGE = new Table("payloads", Table.Values.LARGE);
     private static final RocksOptions MODEST = new RocksOptions(8 << 20, 4 << 20, 1, null);
     private static final Bytes VALUE = Bytes.wrap(new byte[1000]);
 
@@ -246,11 +247,18 @@ class DamageTest {
         }
     }
 
+    /** A table file has the name of its table among its properties. */
     private Path newest(String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                if (file.toString().endsWith(suffix)
+                        && (suffix.equals(".blob")
+                                || Files.readString(file, StandardCharsets.ISO_8859_1)
+                                        .contains(LARGE.name()))) {
+                    return file;
+                }
+            }
+            throw new AssertionError("no " + suffix);
         }
     }
 
