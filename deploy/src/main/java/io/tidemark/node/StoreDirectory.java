@@ -45,7 +45,9 @@ record StoreDirectory(Path root) {
         } catch (CorruptException damage) {
             if (!isClustered) {
                 throw new StartException(
-                        "The store is damaged, restore " + root + " from a backup: " + damage.getMessage(), damage);
+                        "The store is damaged, and no file was deleted. Repair it, or restore " + root
+                                + " from a backup: " + damage.getMessage(),
+                        damage);
             }
             setAside(String.valueOf(damage.getMessage()));
             return openOrMake(isClustered);
@@ -82,11 +84,11 @@ record StoreDirectory(Path root) {
         LOG.error("The store is damaged, and other nodes fill a new one. The old one is kept in {}: {}", aside, cause);
     }
 
-    /** An empty directory for backups that are being received: those of the last run are of no use any more. */
+    /** The directory for backups that are being received. Those of the last run are deleted, and nothing else in it. */
     Path scratch() {
         try {
             Path directory = Files.createDirectories(root.resolve("restore"));
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(directory)) {
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, StoreDirectory::isUpload)) {
                 for (Path file : left) {
                     Files.delete(file);
                 }
@@ -95,6 +97,10 @@ record StoreDirectory(Path root) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isUpload(Path file) {
+        return file.getFileName().toString().matches("restore-[0-9]+\\.s2");
     }
 
     static List<Table> tables() {
