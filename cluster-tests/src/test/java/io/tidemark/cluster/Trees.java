@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** What tests do to nodes' disks. */
-final class Trees {
+public final class Trees {
     private Trees() {}
 
-    static void delete(Path root) {
+    public static void delete(Path root) {
         try (Stream<Path> walk = Files.walk(root)) {
             for (Path path : walk.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
@@ -51,7 +51,7 @@ final class Trees {
         }
     }
 
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> walk = Files.walk(from)) {
             for (Path path : walk.toList()) {
                 Files.copy(path, to.resolve(from.relativize(path)));

@@ -1,0 +1,103 @@
+package io.tidemark.cluster.seeded;
+
+import io.tidemark.cluster.seeded.Link.Direction;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/**
+ * Copies frames between two sockets, with a thread for each direction. It delays frames or ends the connection, as TCP may;
+ * it never changes, drops or reorders one.
+ */
+final class RelayedConnection {
+    private static final Logger LOG = LogManager.getLogger(RelayedConnection.class);
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Socket dialler;
+    private final Socket listener;
+    private final Function<Frame, Optional<Link>> inspect;
+    private final AtomicInteger openDirections = new AtomicInteger(2);
+
+    /** One without faults, until the dialling node has introduced itself. */
+    private volatile Link link = new Link();
+
+    /** @param inspect sees each request, and returns the link if the request tells which one it is */
+    RelayedConnection(Socket dialler, Socket listener, Function<Frame, Optional<Link>> inspect) {
+        this.dialler = dialler;
+        this.listener = listener;
+        this.inspect = inspect;
+    }
+
+    /** Blocks until that direction has ended. */
+    void copy(Direction direction) {
+        Socket from = direction == Direction.REQUESTS ? dialler : listener;
+        Socket to = direction == Direction.REQUESTS ? listener : dialler;
+        try {
+            try {
+                copyFrames(direction, from, to);
+            } catch (IOException ended) {
+                link.awaitOpen(this, direction); // The end of a connection is held like a frame.
+                to.shutdownOutput();
+            }
+        } catch (IOException | InterruptedException gone) {
+            close();
+        } finally {
+            if (openDirections.decrementAndGet() == 0) {
+                close();
+            }
+        }
+    }
+
+    private void copyFrames(Direction direction, Socket from, Socket to) throws IOException, InterruptedException {
+        to.setTcpNoDelay(true);
+        DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream(), BUFFER_BYTES));
+        while (!isClosed()) {
+            Frame frame = Frame.read(in);
+            Optional<Trap> trap = direction == Direction.REQUESTS ? examine(frame) : Optional.empty();
+            if (trap.isPresent() && !trap.get().passesFrame()) {
+                spring(trap.get());
+            }
+            link.awaitOpen(this, direction);
+            to.getOutputStream().write(frame.bytes());
+            if (trap.isPresent() && trap.get().passesFrame()) {
+                spring(trap.get());
+            }
+        }
+    }
+
+    private Optional<Trap> examine(Frame request) {
+        inspect.apply(request).ifPresent(identified -> {
+            identified.add(this);
+            link = identified;
+        });
+        return link.trap(request);
+    }
+
+    private void spring(Trap trap) throws InterruptedException {
+        LOG.info("trap on a connection to {}: {}", listener.getRemoteSocketAddress(), trap);
+        link.delay(this, trap.holdMillis());
+        if (trap.ends()) {
+            close();
+        }
+    }
+
+    boolean isClosed() {
+        return dialler.isClosed();
+    }
+
+    void close() {
+        try {
+            dialler.close();
+            listener.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
