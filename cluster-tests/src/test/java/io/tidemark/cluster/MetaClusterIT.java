@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -170,6 +171,35 @@ class MetaClusterIT {
                     assertThat(node.meta().image().featureLevel()).isEqualTo(2);
                     assertThat(node.hosted()).containsExactly("a", "b", "c");
                 }));
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void theMetaLeaderIsRemovedByItsSuccessor() {
+        threeNodes();
+        MetaNode leader = await().atMost(PATIENCE)
+                .until(
+                        () -> nodes.values().stream()
+                                .filter(MetaClusterIT::leads)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        List<MetaNode> others =
+                nodes.values().stream().filter(node -> node != leader).toList();
+
+        eventually(() -> others.get(0).meta().client().removeNode(leader.host().self()));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(others)
+                        .anyMatch(MetaClusterIT::leads)
+                        .allSatisfy(node -> assertThat(node.voters()).hasSize(2).doesNotContain(leader.name())));
+    }
+
+    private static boolean leads(MetaNode node) {
+        return node.meta()
+                .group()
+                .filter(group -> group.leadership().isLeader())
+                .isPresent();
     }
 
     private void threeNodes() {

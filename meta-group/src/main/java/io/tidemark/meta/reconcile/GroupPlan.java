@@ -108,10 +108,22 @@ final class GroupPlan {
                         : new Step.Report(tombstone.id(), tombstone.group()));
     }
 
+    /** A leader that is to leave is taken out by its successor: Ratis would close it while it may still be applying. */
+    private static Step changeMeta(Situation now, List<Peer> wanted) {
+        if (wanted.stream().anyMatch(member -> member.id().equals(now.self()))) {
+            return new Step.ChangeMembers(now.meta().id(), now.meta().members(), wanted);
+        }
+        Peer successor = wanted.stream()
+                .filter(member -> member.kind() == Peer.Kind.VOTER)
+                .min(Comparator.comparing(
+                        member -> !now.live().contains(member.id().node())))
+                .orElseThrow();
+        return new Step.HandOver(now.meta().id(), successor.id());
+    }
+
     private static void meta(Situation now, List<Step> steps) {
         MetaMembership.next(now.meta().members(), now.image().nodes(), now.live())
-                .ifPresent(wanted -> steps.add(
-                        new Step.ChangeMembers(now.meta().id(), now.meta().members(), wanted)));
+                .ifPresent(wanted -> steps.add(changeMeta(now, wanted)));
         for (Peer member : now.meta().members()) {
             NodeEntry node = now.image().nodes().get(member.id().node());
             if (node != null

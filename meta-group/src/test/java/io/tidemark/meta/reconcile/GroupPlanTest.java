@@ -320,6 +320,16 @@ class GroupPlanTest {
     }
 
     @Test
+    void aMetaLeaderThatWasRemovedHandsOverInsteadOfRemovingItself() {
+        here.image = image(null, node("n2"), node("n3"));
+        here.leads = true;
+        here.members = List.of(voter("n1"), voter("n2"), voter("n3"));
+        here.live = Set.of("n1", "n3");
+
+        assertThat(here.steps()).containsExactly(new Step.HandOver(META, peer("n3")));
+    }
+
+    @Test
     void onlyTheMetaLeaderChangesMembers() {
         here.image = image(null, node("n1"), listener("n2"), listener("n3"));
         here.members = List.of(voter("n1"));
