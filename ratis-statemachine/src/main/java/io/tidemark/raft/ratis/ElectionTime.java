@@ -11,7 +11,7 @@ final class ElectionTime {
     private static final int SYNCS_IN_A_ROW = 4;
 
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(8);
-    private static final long LATE_VOTE_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LATE_VOTE_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private long lastSyncNanos;
 
@@ -28,12 +28,18 @@ final class ElectionTime {
 
     /** A vote came so long after it was asked for, and the group still has no leader: the voter or the network is slow. */
     synchronized void lateVote(long nanos, long nowNanos) {
-        lateVoteNanos = nanos;
-        lateVoteAtNanos = nowNanos;
+        if (nanos >= lateVoteNanos(nowNanos)) {
+            lateVoteNanos = nanos;
+            lateVoteAtNanos = nowNanos;
+        }
+    }
+
+    private long lateVoteNanos(long nowNanos) {
+        return nowNanos - lateVoteAtNanos < LATE_VOTE_COUNTS_NANOS ? lateVoteNanos : 0;
     }
 
     synchronized long millis(long nowNanos) {
-        long voteNanos = nowNanos - lateVoteAtNanos < LATE_VOTE_COUNTS_NANOS ? lateVoteNanos : 0;
+        long voteNanos = lateVoteNanos(nowNanos);
         return TimeUnit.NANOSECONDS.toMillis(Math.min(MAX_NANOS, Math.max(SYNCS_IN_A_ROW * syncNanos, voteNanos)));
     }
 }
