@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Bad bytes at or below the durable applied index harm nothing: the log is made to begin behind them.
  *   <li>Bad bytes above it, and at or below a commit index that an entry behind them carries: acknowledged data is
  *       damaged. Nothing is changed, and the member must not start.
- *   <li>A file with an unknown header is never cut: the member doesn't start, unless the store holds all of that file.
+ *   <li>A file with an unknown header or an unreadable sector is never cut: the member doesn't start, unless the store holds
+ *       all of that file.
  *   <li>Anything else is the torn tail of a last, unsynced write, and is cut, even where valid entries follow.
  *   <li>A log that ends before the applied index, as after an install, is dropped: Ratis would append nothing behind the gap.
  *   <li>A last entry of a later term than {@code raft-meta} knows raises that term.
@@ -64,10 +65,14 @@ final class LogDoctor {
      */
     long examine(boolean distrusted) throws IOException {
         RaftMeta meta = RaftMeta.read(current);
-        checkHeaders();
         // Each round either finds the log sound or makes it shorter.
         for (boolean sound = false; !sound; ) {
-            sound = examineOnce(SegmentFile.list(current));
+            try {
+                checkHeaders();
+                sound = examineOnce(SegmentFile.list(current));
+            } catch (SegmentFile.UnreadableException e) {
+                dropUpTo(e);
+            }
         }
         Optional<Found> last = lastEntry();
         long lastTerm = last.map(Found::term).orElse(0L);
@@ -77,6 +82,17 @@ final class LogDoctor {
         }
         makeDurable(distrusted);
         return last.map(Found::index).orElse(-1L);
+    }
+
+    /** An unreadable sector is damage, but no torn tail: it may be readable again later. */
+    private void dropUpTo(SegmentFile.UnreadableException unreadable) throws IOException {
+        if (unreadable.segment.end() > appliedIndex) {
+            throw new DamagedGroupException(String.valueOf(unreadable.getMessage()));
+        }
+        LOG.warn("log begins after a file that is applied cause={}", unreadable.getMessage());
+        deleteAll(SegmentFile.list(current).stream()
+                .filter(segment -> segment.start() <= unreadable.segment.start())
+                .toList());
     }
 
     /** A header is synced before any entry is written after it, so one that is unknown is no torn tail. */

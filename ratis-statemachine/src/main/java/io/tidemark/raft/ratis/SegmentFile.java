@@ -84,10 +84,7 @@ record SegmentFile(Path path, long start, long end) {
     }
 
     Header header() throws IOException {
-        byte[] found;
-        try (FileInputStream in = new FileInputStream(path.toFile())) {
-            found = in.readNBytes(HEADER.length);
-        }
+        byte[] found = readUpTo(HEADER.length);
         int differs = Arrays.mismatch(found, HEADER);
         if (differs < 0 || isZero(found, differs)) {
             return Header.KNOWN;
@@ -142,10 +139,28 @@ record SegmentFile(Path path, long start, long end) {
         Files.write(target, content());
     }
 
-    /** Not through a channel: for that, each thread that has read a segment would keep direct memory of its size. */
     private byte[] content() throws IOException {
+        return readUpTo(Integer.MAX_VALUE);
+    }
+
+    /** Not through a channel: for that, each thread that has read a segment would keep direct memory of its size. */
+    private byte[] readUpTo(int bytes) throws IOException {
         try (FileInputStream in = new FileInputStream(path.toFile())) {
-            return in.readAllBytes();
+            try {
+                return bytes == Integer.MAX_VALUE ? in.readAllBytes() : in.readNBytes(bytes);
+            } catch (IOException e) {
+                throw new UnreadableException(this, e);
+            }
+        }
+    }
+
+    /** The file opens, but the disk doesn't give its bytes. */
+    static final class UnreadableException extends IOException {
+        final transient SegmentFile segment;
+
+        UnreadableException(SegmentFile segment, IOException cause) {
+            super("log " + segment.path + " can't be read: " + cause.getMessage(), cause);
+            this.segment = segment;
         }
     }
 

@@ -30,6 +30,8 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -341,6 +343,22 @@ class LogDoctorTest {
         assertThatThrownBy(() -> examine(1)).isInstanceOf(DamagedGroupException.class);
 
         assertThat(open).hasContent("Something else");
+    }
+
+    /** Linux opens that file, and answers a read of its first page with EIO. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void anUnreadableFileIsDamageUnlessTheStoreHoldsAllOfIt() throws IOException {
+        Path closed = closed(0, 9);
+        open(10, 14);
+        Files.delete(closed);
+        Files.createSymbolicLink(closed, Path.of("/proc/self/mem"));
+
+        assertThatThrownBy(() -> examine(8)).isInstanceOf(DamagedGroupException.class);
+        assertThat(closed).isSymbolicLink();
+
+        examine(9);
+        assertThat(indexes()).isEqualTo(range(10, 14));
     }
 
     @Test

@@ -1,4 +1,4 @@
-/** What only a class of Ratis' own package can reach. */
+/** Patches for defects of Ratis' log, which need its package; docs/ratis.md lists them. */
 @NullMarked
 package org.apache.ratis.server.raftlog.segmented;
 
