@@ -15,6 +15,7 @@ import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -244,13 +245,16 @@ class AppendTest {
 
     /** Such as a log with an empty open segment before an install, which takes no entry any more. */
     @Test
-    void aMemberWhoseAppendThrowsIsOpenedAgain() {
+    void aMemberWhoseAppendThrowsIsOpenedAgain() throws ReflectiveOperationException {
         Await.result(send(append(FIRST, 1, 0, 4)));
 
         Division broken = division();
         Object cache = value(field(broken.getRaftLog().getClass(), "cache"), broken.getRaftLog());
+        Method roll = cache.getClass().getDeclaredMethod("rollOpenSegment", boolean.class);
+        roll.setAccessible(true);
+        roll.invoke(cache, true);
         Object segment = value(field(cache.getClass(), "openSegment"), cache);
-        set(field(segment.getClass(), "isOpen"), segment, false);
+        set(field(segment.getClass(), "startIndex"), segment, 7L);
 
         Await.available(
                 () -> Await.result(send(append(FIRST, 1, 5, 5)).exceptionally(refusal -> {

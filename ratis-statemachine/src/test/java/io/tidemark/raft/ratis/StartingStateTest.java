@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.Seed;
+import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.View;
@@ -69,16 +70,28 @@ class StartingStateTest {
         TestNode joining = group.nodes.get(1);
         found(first, group.peers.subList(0, 1));
         group.put();
-        joining.failures.set(Integer.MAX_VALUE);
+        transfers(first, RangeRequest.Step.BEGIN);
         joining.start(ID, List.of());
 
         CompletableFuture<Void> added =
                 first.host().changeMembers(ID, group.peers.subList(0, 1), group.peers.subList(0, 2));
 
         Await.never(Duration.ofSeconds(2), () -> added.isDone() || joining.count(ID) > 0, group::states);
-        joining.failures.set(0);
+        transfers(first, RangeRequest.Step.END);
         Await.result(added);
         assertHoldsTheSeed(joining);
+    }
+
+    /** As many as a donor takes at once. */
+    private static void transfers(TestNode donor, RangeRequest.Step step) {
+        for (int transfer = 1; transfer <= 8; transfer++) {
+            RangeRequest request = RangeRequest.newBuilder()
+                    .setGroup(ID.toString())
+                    .setTransfer(transfer)
+                    .setStep(step)
+                    .build();
+            Await.result(donor.host().donor().answer(Bytes.wrap(request.toByteArray())));
+        }
     }
 
     @Test
