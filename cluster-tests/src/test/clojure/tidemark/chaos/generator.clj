@@ -4,6 +4,7 @@
     :node  where it is connected
     :next  (fn [random last]) gives its next operation, a map with :f and :value; last is how its last one ended
     :rest  [least most] milliseconds between two operations
+    :rare  it makes no load to speak of, so a slower pace doesn't lengthen its rests
     :phase :load (until the fault is over, the default) or :drain (until everything is settled)
 
   An operation's numbers come from counters that the threads of a workload share."

@@ -42,9 +42,10 @@
 (defn- work
   "One thread: operation after operation until it is over. Unknown outcomes end a process; the next one has its number plus
   that of all threads."
-  [{:keys [seed recorder connections threads acked pace]} number {:keys [stream node next rest]} over]
+  [{:keys [seed recorder connections threads acked pace]} number {:keys [stream node next rest rare]} over]
   (let [random (generator/random seed number)
-        [least most] rest]
+        [least most] rest
+        pace (if rare 1 pace)]
     (pause over (generator/between random 0 most))
     (loop [process number, last-event nil]
       (when (pos? (.getCount ^CountDownLatch over))
@@ -53,7 +54,7 @@
               {:keys [type f] :as event} (history/record! recorder (client/outcome (:client stream) (:idempotent stream) (connections node) operation))]
           (when (and (= :ok type) (history/writes f))
             (swap! acked update [(:name stream) node] (fnil inc 0)))
-          (pause over (cond-> (* pace (generator/between random least most)) (= :fail type) (max failure-pause-millis)))
+          (pause over (* pace (cond-> (generator/between random least most) (= :fail type) (max failure-pause-millis))))
           (recur (if (= :info type) (+ process threads) process) event))))))
 
 (defn- final-reads!

@@ -53,5 +53,5 @@
   [{:keys [stream nodes]}]
   {:config {:max_age (* max-age-millis 1000000) :duplicate_window (* window-millis 1000000)}
    :generator (for [node nodes, n (range 4)]
-                {:node node :next (fn [_ _] {:f :stamp :value {:id (str node "-" n)}}) :rest [50 150]})
+                {:node node :next (fn [_ _] {:f :stamp :value {:id (str node "-" n)}}) :rest [200 600] :rare true})
    :client {:stamp (stamp stream)}})

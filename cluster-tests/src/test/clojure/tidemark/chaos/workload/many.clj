@@ -32,8 +32,9 @@
   [connection home]
   (doseq [stream (concat fillers streams)]
     (nats/create-stream! connection stream 1 {:placement {:tags [home]}}))
-  (doseq [stream streams, n (range ballast-messages)]
-    (nats/publish connection (str stream ".ballast") {"Nats-Msg-Id" n} ballast (await/patient change-millis))))
+  (dorun (pmap #(dotimes [n ballast-messages]
+                  (nats/publish connection (str % ".ballast") {"Nats-Msg-Id" n} ballast (await/patient change-millis)))
+               streams)))
 
 (defn- put
   [connection {{:keys [stream value]} :value, :as operation}]
@@ -111,7 +112,7 @@
                  (generator/on-each nodes 2 {:next (fn [random _] {:f :put :value {:stream (generator/pick random streams) :value (value)}})
                                              :rest [10 30]})
                  (when (= :reshaped how)
-                   (generator/on-each nodes 1 {:next (next-change nodes) :rest [300 900]})))
+                   (generator/on-each nodes 1 {:next (next-change nodes) :rest [500 2000] :rare true})))
      :client {:put put
               :reshape (fn [connection {:keys [value]}] (reshape! connection value) value)}
      :set-up #(set-up! % (first nodes))

@@ -118,7 +118,7 @@
                      (read-one random))))]
     {:generator (concat
                  (generator/on-each nodes 2 {:next follow :rest [5 30]})
-                 (generator/on-each nodes 6 {:next (fn [random _] (read-one random)) :rest [300 3000]}))
+                 (generator/on-each nodes 6 {:next (fn [random _] (read-one random)) :rest [300 3000] :rare true}))
      :client {:read (read-register stream)
               :write (write stream changed)
               :cas (compare-and-set stream changed)}

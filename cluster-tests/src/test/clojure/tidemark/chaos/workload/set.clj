@@ -90,7 +90,7 @@
                                              :rest [2 10]})
                  (generator/on-each nodes 6 {:next (fn [random _]
                                                      {:f :last :value {:by (generator/pick random [:info :message :direct])}})
-                                             :rest [300 3000]}))
+                                             :rest [300 3000] :rare true}))
      :client {:add (add stream)
               :last (last-sequence stream)}
      :idempotent #{:last}}))
