@@ -107,11 +107,11 @@ final class SourcingConsumers implements OriginStreams {
         ConsumerConfig config = ((Checked.Accepted<ConsumerConfig>) checked).config();
         return meta.client()
                 .putConsumer(
-                        origin.account(),
-                        origin.config().name(),
+                        origin.id(),
                         config,
                         MetaCommand.PutConsumer.Action.CREATE_OR_UPDATE,
-                        0)
+                        0,
+                        MetaCommand.PutConsumer.ANY)
                 .thenApply(reply -> made(need, origin.number(), reply));
     }
 

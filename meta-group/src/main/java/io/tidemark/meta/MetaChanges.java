@@ -57,18 +57,22 @@ final class MetaChanges implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
-        return onStream(
-                account,
-                config.name(),
-                stream -> member.submit(once(randomId(), new MetaCommand.UpdateStream(stream.id(), config))));
+        return onStream(account, config.name(), found -> updateStream(found.id(), config));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> updateStream(StreamId stream, StreamConfig config) {
+        return member.submit(once(randomId(), new MetaCommand.UpdateStream(stream, config)));
     }
 
     @Override
     public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
-        return onStream(
-                account,
-                stream,
-                found -> member.submit(once(randomId(), new MetaCommand.PlaceStream(found.id(), null, wish))));
+        return onStream(account, stream, found -> move(found.id(), wish));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish) {
+        return member.submit(once(randomId(), new MetaCommand.PlaceStream(stream, null, wish)));
     }
 
     @Override
@@ -102,9 +106,13 @@ final class MetaChanges implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> deleteStream(String account, String stream) {
-        // A copy that came second would find nothing: the next stream of that name would be taken for the one meant.
-        return onStream(
-                account, stream, found -> member.submit(once(randomId(), new MetaCommand.DeleteStream(found.id()))));
+        return onStream(account, stream, found -> deleteStream(found.id()));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteStream(StreamId stream) {
+        // Once, so that a repeated submission gets the first one's answer instead of "not found".
+        return member.submit(once(randomId(), new MetaCommand.DeleteStream(stream)));
     }
 
     @Override
@@ -113,14 +121,23 @@ final class MetaChanges implements MetaClient {
             String stream,
             ConsumerConfig config,
             MetaCommand.PutConsumer.Action action,
-            int maxConsumers,
-            long seenRevision) {
-        String id = randomId();
+            int maxConsumers) {
         return onStream(
                 account,
                 stream,
-                found -> member.submit(once(
-                        id, new MetaCommand.PutConsumer(found.id(), id, config, action, maxConsumers, seenRevision))));
+                found -> putConsumer(found.id(), config, action, maxConsumers, MetaCommand.PutConsumer.ANY));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> putConsumer(
+            StreamId stream,
+            ConsumerConfig config,
+            MetaCommand.PutConsumer.Action action,
+            int maxConsumers,
+            long seenRevision) {
+        String id = randomId();
+        return member.submit(
+                once(id, new MetaCommand.PutConsumer(stream, id, config, action, maxConsumers, seenRevision)));
     }
 
     @Override
@@ -142,25 +159,13 @@ final class MetaChanges implements MetaClient {
         return resolved(() -> image().stream(account, name), JetStreamApiError.STREAM_NOT_FOUND, step);
     }
 
-    /**
-     * Takes the step with what the image shows under a name. Where it shows nothing, or what it shows is gone, the image may
-     * be behind: it is brought up to date, once, and asked again.
-     */
+    /** Takes the step with what the image shows under a name. An image that shows nothing is brought up to date first. */
     private <T> CompletableFuture<MetaReply> resolved(
             Supplier<Optional<T>> lookup, JetStreamApiError missing, Function<T, CompletableFuture<MetaReply>> step) {
-        Optional<T> known = lookup.get();
-        if (known.isEmpty()) {
-            return caughtUp().thenCompose(ignored -> lookup.get().map(step).orElseGet(() -> refused(missing)));
-        }
-        return step.apply(known.get()).thenCompose(reply -> {
-            if (!reply.isRefusedWith(missing)) {
-                return CompletableFuture.completedFuture(reply);
-            }
-            return caughtUp().thenCompose(ignored -> {
-                Optional<T> newer = lookup.get();
-                return newer.isPresent() && !newer.equals(known) ? step.apply(newer.get()) : refused(missing);
-            });
-        });
+        return lookup.get()
+                .map(step)
+                .orElseGet(() ->
+                        caughtUp().thenCompose(ignored -> lookup.get().map(step).orElseGet(() -> refused(missing))));
     }
 
     /** For a command that would do something else if it came again later. */

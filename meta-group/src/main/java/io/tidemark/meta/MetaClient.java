@@ -13,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
  * deadline passes without a leader, or before the former owners of what was taken over have lost it; a {@link MetaReply}
  * comes after this node's image has the change's revision, and after the other connected nodes have it or a short bound has
  * passed.
+ *
+ * <p>A name is resolved once: a change never goes on to a stream or a consumer that has taken the name meanwhile. Names are
+ * for what a client has just asked for. A caller that has chosen its stream earlier names the id.
  */
 public interface MetaClient {
     /** The newest picture that this node has. */
@@ -30,8 +33,12 @@ public interface MetaClient {
     /** Checks the change against what is there, and applies it. */
     CompletableFuture<MetaReply> updateStream(String account, StreamConfig config);
 
+    CompletableFuture<MetaReply> updateStream(StreamId stream, StreamConfig config);
+
     /** Has other nodes carry the stream; answered once that has begun. */
     CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish);
+
+    CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish);
 
     /** See {@link MetaCommand.CancelMove}. */
     CompletableFuture<MetaReply> cancelMove(String account, String stream);
@@ -47,24 +54,23 @@ public interface MetaClient {
 
     CompletableFuture<MetaReply> deleteStream(String account, String stream);
 
+    CompletableFuture<MetaReply> deleteStream(StreamId stream);
+
     /** @param seenRevision see {@link MetaCommand.PutConsumer} */
     CompletableFuture<MetaReply> putConsumer(
-            String account,
-            String stream,
+            StreamId stream,
             ConsumerConfig config,
             MetaCommand.PutConsumer.Action action,
             int maxConsumers,
             long seenRevision);
 
     /** As above, whatever the consumer of that name was. */
-    default CompletableFuture<MetaReply> putConsumer(
+    CompletableFuture<MetaReply> putConsumer(
             String account,
             String stream,
             ConsumerConfig config,
             MetaCommand.PutConsumer.Action action,
-            int maxConsumers) {
-        return putConsumer(account, stream, config, action, maxConsumers, MetaCommand.PutConsumer.ANY);
-    }
+            int maxConsumers);
 
     CompletableFuture<MetaReply> deleteConsumer(String account, String stream, String consumer);
 }

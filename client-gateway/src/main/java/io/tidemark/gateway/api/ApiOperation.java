@@ -13,12 +13,19 @@ import java.util.concurrent.CompletableFuture;
  */
 record ApiOperation(
         String verb, int minArguments, int maxArguments, String type, ErrorFields errorFields, Operation operation) {
+    private static final List<String> READS = List.of("INFO", "NAMES", "LIST", "GET", "SNAPSHOT");
+
     int verbTokens() {
         return Tokens.of(verb).size();
     }
 
     boolean takes(int arguments) {
         return arguments >= minArguments && arguments <= maxArguments;
+    }
+
+    /** Whether it changes nothing. */
+    boolean isRead() {
+        return READS.stream().anyMatch(verb::endsWith);
     }
 
     /** As nats-server refuses it to the system account. */

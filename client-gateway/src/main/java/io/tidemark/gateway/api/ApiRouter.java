@@ -4,14 +4,19 @@ import io.tidemark.gateway.api.ApiOperation.ErrorFields;
 import io.tidemark.gateway.api.ApiOperation.Operation;
 import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
 import io.tidemark.gateway.json.JsonBody;
+import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.StreamId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.WantedConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -291,17 +296,44 @@ public final class ApiRouter {
      * is given only if the newest picture of what exists says so too.
      */
     private CompletableFuture<ApiAnswer> confirmed(ApiCall call) {
-        long seen = index.revision();
+        MetaImage seen = services.meta().image();
         return call.operation()
                 .operation()
                 .answer(call)
                 .thenCompose(answer -> answer.denies()
                         ? services.meta()
                                 .caughtUp()
-                                .thenCompose(revision -> revision > seen
-                                        ? call.operation().operation().answer(call)
-                                        : done(answer))
+                                .thenCompose(revision -> revision > seen.revision() ? again(call, seen) : done(answer))
                         : done(answer));
+    }
+
+    /**
+     * Repeats a call that found nothing in an older image. A change isn't repeated on a stream or a consumer that has taken
+     * over the name: the request may be long given up, so the client has to ask again.
+     */
+    private CompletableFuture<ApiAnswer> again(ApiCall call, MetaImage seen) {
+        MetaImage now = services.meta().image();
+        boolean hasSuccessor = !call.operation().isRead()
+                && (differ(streamId(call, seen), streamId(call, now))
+                        || differ(consumerId(call, seen), consumerId(call, now)));
+        return hasSuccessor
+                ? call.refused(JetStreamApiError.SYSTEM_UNAVAILABLE)
+                : call.operation().operation().answer(call);
+    }
+
+    private static Optional<StreamId> streamId(ApiCall call, MetaImage image) {
+        return image.stream(call.account(), call.streamName()).map(StreamAssignment::id);
+    }
+
+    private static Optional<String> consumerId(ApiCall call, MetaImage image) {
+        return image.stream(call.account(), call.streamName())
+                .filter(stream -> call.arguments().size() > 1)
+                .map(stream -> stream.consumers().get(call.consumerName()))
+                .map(WantedConsumer::id);
+    }
+
+    private static <T> boolean differ(Optional<T> one, Optional<T> other) {
+        return one.isPresent() && other.isPresent() && !one.equals(other);
     }
 
     /** The operation, done once this node's picture of what exists is as new as the meta leader's. */

@@ -151,7 +151,10 @@ final class BackupApi {
                         if (index.find(call.account(), call.streamName()) != null) {
                             return call.refused(JetStreamApiError.STREAM_NAME_IN_USE_FOR_RESTORE);
                         }
-                        return begin(call, chunks, new StreamRestorer(services, call, limits, request, config, hidden))
+                        return begin(
+                                        call,
+                                        chunks,
+                                        new StreamRestorer(services, call.account(), limits, request, config, hidden))
                                 ? call.succeeded(json -> json.text("deliver_subject", chunks))
                                 : call.refused(JetStreamApiError.RESTORE_FAILED.with("too many restores in progress"));
                     }));

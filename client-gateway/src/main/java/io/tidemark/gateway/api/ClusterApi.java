@@ -79,8 +79,7 @@ final class ClusterApi {
                     .map(PeerId::node)
                     .filter(node -> isNamed(node, request.peer()))
                     .findFirst()
-                    .map(node -> services.meta()
-                            .move(call.account(), call.streamName(), new Move.Wish(Move.Cause.PEER_REMOVAL, node)))
+                    .map(node -> services.meta().move(stream.id(), new Move.Wish(Move.Cause.PEER_REMOVAL, node)))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER));
         });
     }
@@ -100,7 +99,7 @@ final class ClusterApi {
                     .filter(node -> request.server().isEmpty() || node.equals(request.server()))
                     .findFirst()
                     .map(node -> new Move.Wish(Move.Cause.RELOCATION, node, request.tags()))
-                    .map(wish -> services.meta().move(call.account(), call.streamName(), wish))
+                    .map(wish -> services.meta().move(stream.id(), wish))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER))
                     .thenCompose(reply -> streams.updated(call, reply));
         });
@@ -154,8 +153,7 @@ final class ClusterApi {
             return services.meta().image().streams().groups().stream()
                     .map(group -> group.iterator().next())
                     .filter(stream -> stream.replicas().destination().contains(node))
-                    .map(stream -> services.meta()
-                            .move(stream.account(), stream.config().name(), wish))
+                    .map(stream -> services.meta().move(stream.id(), wish))
                     .reduce(
                             CompletableFuture.completedFuture(new MetaReply.Done(0)),
                             (all, next) -> all.thenCombine(

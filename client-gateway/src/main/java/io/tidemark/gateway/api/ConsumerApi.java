@@ -10,6 +10,7 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.PagedRequestJson;
 import io.tidemark.gateway.json.PullRequestJson;
 import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.raft.UnavailableException;
@@ -305,7 +306,8 @@ final class ConsumerApi {
             Checked<ConsumerConfig> completed = ConsumerConfigRules.complete(
                     named, stream.config(), limits.server(), RandomName.of(GENERATED_NAME_LENGTH));
             return call.with(
-                    completed, config -> put(call, config, request.action(), limits.maxConsumers(), MAX_ATTEMPTS));
+                    completed,
+                    config -> put(call, stream.id(), config, request.action(), limits.maxConsumers(), MAX_ATTEMPTS));
         });
     }
 
@@ -321,20 +323,15 @@ final class ConsumerApi {
     }
 
     private CompletableFuture<ApiAnswer> put(
-            ApiCall call, ConsumerConfig config, Action action, int maxConsumers, int attempts) {
-        StreamAssignment stream = index.find(call.account(), call.streamName());
-        WantedConsumer known = stream == null ? null : stream.consumers().get(config.name());
+            ApiCall call, StreamId stream, ConsumerConfig config, Action action, int maxConsumers, int attempts) {
+        WantedConsumer known = services.meta().image().stream(stream)
+                .map(found -> found.consumers().get(config.name()))
+                .orElse(null);
         if (movesListener(call, known, config, action)) {
             return call.refused(JetStreamApiError.CONSUMER_NAME_IN_USE);
         }
         return services.meta()
-                .putConsumer(
-                        call.account(),
-                        call.streamName(),
-                        config,
-                        action,
-                        maxConsumers,
-                        known == null ? 0 : known.revision())
+                .putConsumer(stream, config, action, maxConsumers, known == null ? 0 : known.revision())
                 .thenCompose(reply -> {
                     if (reply instanceof MetaReply.Put put) {
                         return created(call, config.name(), put);
@@ -344,7 +341,7 @@ final class ConsumerApi {
                             && refused.reason().error() == JetStreamApiError.CONSUMER_NAME_IN_USE;
                     return isOvertaken && attempts > 1
                             ? CompletableFuture.supplyAsync(
-                                            () -> put(call, config, action, maxConsumers, attempts - 1), LATER)
+                                            () -> put(call, stream, config, action, maxConsumers, attempts - 1), LATER)
                                     .thenCompose(answer -> answer)
                             : call.refused(reply);
                 });

@@ -166,7 +166,7 @@ final class StreamApi {
 
     private CompletableFuture<MetaReply> delete(StreamAssignment stream) {
         String name = stream.config().name();
-        return services.meta().deleteStream(stream.account(), name).thenApply(reply -> {
+        return services.meta().deleteStream(stream.id()).thenApply(reply -> {
             if (reply instanceof MetaReply.Done) {
                 for (String consumer : new TreeSet<>(stream.consumers().keySet())) {
                     advisories.consumerDeleted(stream.account(), name, consumer);

@@ -8,6 +8,9 @@ import io.tidemark.gateway.backup.BackupReader;
 import io.tidemark.gateway.json.BackupJson;
 import io.tidemark.gateway.json.BackupJson.RestoreRequest;
 import io.tidemark.gateway.json.BackupJson.RestoredConsumer;
+import io.tidemark.meta.MetaClient;
+import io.tidemark.meta.StreamId;
+import io.tidemark.meta.command.MetaCommand.PutConsumer;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.raft.UnavailableException;
@@ -21,6 +24,7 @@ import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfigRules;
 import io.tidemark.stream.model.HeaderBlock;
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.OriginMark;
 import io.tidemark.stream.model.Rejected;
@@ -37,8 +41,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Makes a stream of a backup. The backup is read to its end before anything is created, so a broken one changes nothing.
- * Until the stream is whole it has a subject that nobody publishes to, and then it gets its own ones; where that fails, it is
- * deleted again.
+ * Until the stream is whole it has a subject that nobody publishes to, and then it gets its own ones; if filling it fails, it
+ * is deleted again. Every step names the stream's id or number: its name may belong to another stream by then.
  */
 final class StreamRestorer {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -47,7 +51,7 @@ final class StreamRestorer {
     private static final int BATCH_MESSAGES = 5_000;
 
     private final ApiServices services;
-    private final ApiCall call;
+    private final String account;
     private final AccountLimits limits;
     private final RestoreRequest request;
     private final StreamConfig config;
@@ -73,13 +77,13 @@ final class StreamRestorer {
     /** The config is complete; {@code hidden} is the one for as long as the stream is filled. */
     StreamRestorer(
             ApiServices services,
-            ApiCall call,
+            String account,
             AccountLimits limits,
             RestoreRequest request,
             StreamConfig config,
             StreamConfig hidden) {
         this.services = services;
-        this.call = call;
+        this.account = account;
         this.limits = limits;
         this.request = request;
         this.config = config;
@@ -95,31 +99,47 @@ final class StreamRestorer {
         for (ArchivedConsumer consumer : contents.consumers()) {
             consumers.add(accepted(BackupJson.readConsumer(consumer.definition())));
         }
-        MetaReply.Put created = put(services.meta()
-                .createStream(call.account(), hidden, maxStreams())
-                .join());
+        MetaReply.Put created =
+                put(services.meta().createStream(account, hidden, maxStreams()).join());
         int stream = created.stream();
-        boolean isWhole = false;
+        StreamId id = services.meta().image().stream(stream)
+                .orElseThrow(() -> new RefusedException(JetStreamApiError.STREAM_NOT_FOUND.rejected()))
+                .id();
+        boolean mayBeOpen = false;
         try {
             awaitConfig(stream, created.revision());
             for (int i = 0; i < consumers.size(); i++) {
-                restore(stream, contents.consumers().get(i).name(), consumers.get(i), lastSequence);
+                restore(id, stream, contents.consumers().get(i).name(), consumers.get(i), lastSequence);
             }
             fill(stream, reader, lastSequence);
             for (StreamCommand.Take position : positions.values()) {
                 propose(stream, position);
             }
-            put(services.meta().updateStream(call.account(), config).join());
-            isWhole = true;
+            // An update without an answer may still commit, and publishers get acks from then on.
+            mayBeOpen = true;
+            MetaReply opened = services.meta().updateStream(id, config).join();
+            mayBeOpen = opened instanceof MetaReply.Put;
+            put(opened);
         } finally {
-            if (!isWhole) {
-                services.meta().deleteStream(call.account(), config.name()).join();
+            if (!mayBeOpen) {
+                deleteUnfinished(id);
             }
         }
     }
 
+    /** A stream that an operator has given subjects meanwhile stays: it may hold acknowledged messages. */
+    private void deleteUnfinished(StreamId id) {
+        MetaClient meta = services.meta();
+        meta.caughtUp().join();
+        if (meta.image().stream(id)
+                .filter(found -> found.config().isBeingRestored())
+                .isPresent()) {
+            meta.deleteStream(id).join();
+        }
+    }
+
     private int maxStreams() {
-        return AccountReservations.maxStreams(limits, services.meta().image().streams(call.account()));
+        return AccountReservations.maxStreams(limits, services.meta().image().streams(account));
     }
 
     private long lastSequence(Bytes state) throws RefusedException {
@@ -134,11 +154,12 @@ final class StreamRestorer {
     }
 
     /** Before there are messages, so that none is delivered by its old position, and none goes for lack of interest. */
-    private void restore(int stream, String name, RestoredConsumer consumer, long lastSequence) throws IOException {
+    private void restore(StreamId id, int stream, String name, RestoredConsumer consumer, long lastSequence)
+            throws IOException {
         ConsumerConfig complete =
                 accepted(ConsumerConfigRules.complete(consumer.config().named(name), config, limits.server(), name));
         MetaReply.Put put = put(services.meta()
-                .putConsumer(call.account(), config.name(), complete, Action.CREATE, limits.maxConsumers())
+                .putConsumer(id, complete, Action.CREATE, limits.maxConsumers(), PutConsumer.ANY)
                 .join());
         services.streams()
                 .ask(new StreamRequest.DescribeConsumers(stream, put.revision(), List.of(name)), DEADLINE)

@@ -23,6 +23,7 @@ final class ApiFixture implements JetStreamAccounts {
     final FakeMetaClient meta = new FakeMetaClient();
     final FakeStreamClient streams = new FakeStreamClient(meta);
     final RecordingReplies replies = new RecordingReplies();
+    final ApiServices services;
     final ApiRouter router;
     final ApiLoop loop;
 
@@ -44,8 +45,8 @@ final class ApiFixture implements JetStreamAccounts {
     ApiFixture(String clusterName, String domain, boolean isStrict) {
         this.clusterName = clusterName;
         ServerIdentity server = new ServerIdentity("n1", "NSERVER", "0.0.0.0", clusterName, domain);
-        router = new ApiRouter(
-                new ApiServices(meta, streams, replies, this, server, () -> NOW_NANOS, Path.of("target"), isStrict));
+        services = new ApiServices(meta, streams, replies, this, server, () -> NOW_NANOS, Path.of("target"), isStrict);
+        router = new ApiRouter(services);
         loop = router.newLoop(this::submit);
     }
 

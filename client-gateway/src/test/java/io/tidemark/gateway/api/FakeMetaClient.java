@@ -37,6 +37,7 @@ final class FakeMetaClient implements MetaClient {
     private MetaImage image = MetaImage.EMPTY;
     private int lastNumber;
     private boolean leaderless;
+    private boolean losesAnswer;
     /** Null where this node is as new as its leader. */
     private @Nullable MetaImage shown;
 
@@ -50,6 +51,18 @@ final class FakeMetaClient implements MetaClient {
     /** This node has heard of nothing until it catches up. */
     void fallBehind() {
         shown = MetaImage.EMPTY;
+    }
+
+    /** Makes changes that this node doesn't hear of until it catches up. */
+    void hiddenFromThisNode(Runnable changes) {
+        MetaImage before = image;
+        changes.run();
+        shown = before;
+    }
+
+    /** The next change is carried out, but its answer is lost. */
+    void loseNextAnswer() {
+        losesAnswer = true;
     }
 
     /** The next change is refused so. */
@@ -84,6 +97,11 @@ final class FakeMetaClient implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
+        return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 
@@ -132,7 +150,12 @@ final class FakeMetaClient implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
-        StreamAssignment existing = image.stream(account, config.name()).orElse(null);
+        return updateStream(id(account, config.name()), config);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> updateStream(StreamId stream, StreamConfig config) {
+        StreamAssignment existing = image.stream(stream).orElse(null);
         if (existing == null) {
             return refuse(JetStreamApiError.STREAM_NOT_FOUND);
         }
@@ -146,7 +169,12 @@ final class FakeMetaClient implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> deleteStream(String account, String stream) {
-        StreamAssignment existing = image.stream(account, stream).orElse(null);
+        return deleteStream(id(account, stream));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteStream(StreamId stream) {
+        StreamAssignment existing = image.stream(stream).orElse(null);
         if (existing == null) {
             return refuse(JetStreamApiError.STREAM_NOT_FOUND);
         }
@@ -158,8 +186,14 @@ final class FakeMetaClient implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> putConsumer(
-            String account, String stream, ConsumerConfig config, Action action, int maxConsumers, long seenRevision) {
-        StreamAssignment existing = image.stream(account, stream).orElse(null);
+            String account, String stream, ConsumerConfig config, Action action, int maxConsumers) {
+        return putConsumer(id(account, stream), config, action, maxConsumers, 0);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> putConsumer(
+            StreamId stream, ConsumerConfig config, Action action, int maxConsumers, long seenRevision) {
+        StreamAssignment existing = image.stream(stream).orElse(null);
         if (existing == null) {
             return refuse(JetStreamApiError.STREAM_NOT_FOUND);
         }
@@ -183,15 +217,26 @@ final class FakeMetaClient implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> deleteConsumer(String account, String stream, String consumer) {
-        StreamAssignment existing = image.stream(account, stream).orElse(null);
+        StreamAssignment existing = image.stream(id(account, stream)).orElse(null);
+        WantedConsumer known = image().stream(account, stream)
+                .map(found -> found.consumers().get(consumer))
+                .orElse(null);
         if (existing == null) {
             return refuse(JetStreamApiError.STREAM_NOT_FOUND);
         }
-        if (!existing.consumers().containsKey(consumer)) {
+        if (known == null || existing.consumers().withId(known.id()) == null) {
             return refuse(JetStreamApiError.CONSUMER_NOT_FOUND);
         }
         put(with(existing, existing.config(), existing.consumers().without(consumer)));
         return answer(new MetaReply.Done(image.revision()));
+    }
+
+    /** What this node takes the name for; it catches up first if it doesn't know the name. */
+    private StreamId id(String account, String stream) {
+        return image().stream(account, stream)
+                .or(() -> image.stream(account, stream))
+                .map(StreamAssignment::id)
+                .orElse(new StreamId("none"));
     }
 
     private void put(StreamAssignment stream) {
@@ -226,6 +271,11 @@ final class FakeMetaClient implements MetaClient {
         if (leaderless) {
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.DEADLINE, "nobody leads"));
+        }
+        if (losesAnswer) {
+            losesAnswer = false;
+            return CompletableFuture.failedFuture(
+                    new UnavailableException(UnavailableException.Reason.UNKNOWN_OUTCOME, "no answer"));
         }
         Rejected refusal = nextRefusal;
         nextRefusal = null;

@@ -30,6 +30,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ final class FakeStreamClient implements StreamClient {
     private final Set<Integer> leaderless = new HashSet<>();
     private final List<StreamRequest> asked = new ArrayList<>();
     private final GroupStatus single = group("n1");
+    private Supplier<StreamResponse> proposals = StreamResponse.Accepted::new;
     private GroupStatus replicated = group("n1", "n2", "n3");
 
     FakeStreamClient(FakeMetaClient meta) {
@@ -76,6 +78,11 @@ final class FakeStreamClient implements StreamClient {
     /** From here on nobody leads the stream. */
     void loseLeader(String stream) {
         leaderless.add(number(stream));
+    }
+
+    /** Answers each proposed command from here on. */
+    void onPropose(Supplier<StreamResponse> answers) {
+        proposals = answers;
     }
 
     /** What is shown of the group of a stream with replicas. */
@@ -123,7 +130,7 @@ final class FakeStreamClient implements StreamClient {
             return read(read.stream(), read.selector());
         }
         asked.add(request);
-        return new StreamResponse.Accepted();
+        return request instanceof StreamRequest.Propose ? proposals.get() : new StreamResponse.Accepted();
     }
 
     private StreamResponse describe(DescribeStream request) {
