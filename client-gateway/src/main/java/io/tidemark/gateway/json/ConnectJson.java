@@ -61,7 +61,7 @@ public final class ConnectJson {
                 if (value != JsonToken.VALUE_STRING) {
                     return false;
                 }
-                fields.put(key, parser.getText());
+                fields.put(key, JsonTree.wellFormed(parser.getText()));
             } else if (key.equals("protocol")) {
                 if (value != JsonToken.VALUE_NUMBER_INT) {
                     return false;

@@ -16,7 +16,7 @@ import java.util.Map;
 /**
  * A parsed body as plain values: a {@code Map} in the body's order, a {@code List}, a {@code String}, a
  * {@code Boolean}, a {@link JsonNumber}, or {@link #NULL}. The whole body is parsed before a field is looked at, so that a
- * syntax error comes first.
+ * syntax error comes first. As in Go, what isn't Unicode in a string becomes U+FFFD.
  */
 final class JsonTree {
     static final Object NULL = new Object();
@@ -31,7 +31,22 @@ final class JsonTree {
 
     /** Throws {@link JsonProblem} where the body isn't one JSON value. */
     static Object parse(Bytes body) {
-        try (JsonParser parser = FACTORY.createParser(body.toArray())) {
+        try {
+            try {
+                return parse(FACTORY.createParser(body.toArray()), body);
+            } catch (JsonProcessingException e) {
+                // The parser of bytes also refuses invalid UTF-8, and half a surrogate pair in a key.
+                return parse(FACTORY.createParser(body.utf8()), body);
+            }
+        } catch (JsonProcessingException e) {
+            throw JsonSyntax.problemIn(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Object parse(JsonParser parser, Bytes body) throws IOException {
+        try (parser) {
             if (parser.nextToken() == null) {
                 throw new JsonProblem("unexpected end of JSON input");
             }
@@ -40,11 +55,20 @@ final class JsonTree {
                 throw JsonSyntax.problemIn(body);
             }
             return value;
-        } catch (JsonProcessingException e) {
-            throw JsonSyntax.problemIn(body);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+    }
+
+    /** The text with U+FFFD for each unpaired surrogate, which has no UTF-8 form and wouldn't survive being stored. */
+    static String wellFormed(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                int[] points = text.codePoints()
+                        .map(point -> Character.getType(point) == Character.SURROGATE ? 0xfffd : point)
+                        .toArray();
+                return new String(points, 0, points.length);
+            }
+        }
+        return text;
     }
 
     /** The value as JSON text again, for messages. */
@@ -59,7 +83,7 @@ final class JsonTree {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> array(parser);
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> wellFormed(parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new JsonNumber(parser.getText());
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
@@ -70,7 +94,7 @@ final class JsonTree {
     private static Map<String, Object> object(JsonParser parser) throws IOException {
         Map<String, Object> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
+            String name = wellFormed(parser.currentName());
             parser.nextToken();
             fields.put(name, value(parser));
         }

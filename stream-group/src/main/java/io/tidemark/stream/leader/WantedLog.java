@@ -47,6 +47,9 @@ final class WantedLog {
     /** Ids of the consumers that were proposed since then. */
     private final Set<String> proposed = new TreeSet<>();
 
+    /** The difference that was proposed last, unless one of its commands has failed. */
+    private List<StreamCommand> lastProposed = List.of();
+
     private volatile Count count = new Count(0, 0);
     private int underWay;
     private boolean hasFailed;
@@ -123,6 +126,16 @@ final class WantedLog {
                 reached(target, view);
                 return;
             }
+            if (difference.equals(lastProposed)) {
+                // It was applied, so the log holds all of it that it can: proposing it again would never end.
+                LOG.error(
+                        "a config is stored differently from how it was given stream={} commands={}",
+                        stream,
+                        difference);
+                reached(target, view);
+                return;
+            }
+            lastProposed = difference;
             List<StreamCommand> commands = new ArrayList<>();
             difference.forEach(command -> commands.addAll(shortened(command, view)));
             underWay = commands.size();
@@ -188,6 +201,7 @@ final class WantedLog {
             return;
         }
         if (hasFailed) {
+            lastProposed = List.of();
             LOG.info(
                     "wanted state not applied yet stream={} revision={} reply={}",
                     stream,
@@ -204,6 +218,7 @@ final class WantedLog {
         reachedRevision = Math.max(reachedRevision, target.metaRevision());
         reachedConsumers = target.consumers();
         proposed.clear();
+        lastProposed = List.of();
         count = new Count(
                 new ConsumerReader(view.view(), stream).revision(),
                 target.consumers().size());
