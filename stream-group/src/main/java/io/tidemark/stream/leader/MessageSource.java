@@ -109,6 +109,8 @@ final class MessageSource {
     }
 
     private void endReached() {
+        // Once the cursor has passed a removal, that no longer shows that the count is too high.
+        isCounted &= !isRemovedAhead();
         cursor = Math.max(cursor, blocks.last() + 1);
         if (countedUpTo <= blocks.last()) {
             numPending = 0;
