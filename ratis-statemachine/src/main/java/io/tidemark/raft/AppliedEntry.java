@@ -20,6 +20,9 @@ public record AppliedEntry<R, E>(
      * Applies an entry's commands. Where they throw, they are applied once more, by a state machine that knows nothing but
      * the store: all replicas hold that alike, so where they throw again, they do so everywhere, and the state machine may
      * {@linkplain ReplicatedStateMachine#refuse refuse} them. A failure of the store is this replica's own, and thrown.
+     *
+     * <p>That holds across builds only because an exception is part of the rules of an entry's feature level: a build that
+     * mends one still throws it for entries of the levels before.
      */
     public static <C extends Command, R, E> AppliedEntry<R, E> of(
             ReplicatedStateMachine<C, R, E> machine, GroupStore store, Position position, List<C> commands) {

@@ -16,6 +16,7 @@ import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
+import io.tidemark.stream.state.Proposals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -289,7 +290,7 @@ final class HostedStream {
 
         @Override
         public void propose(StreamCommand command, BiConsumer<@Nullable StreamReply, @Nullable Throwable> then) {
-            guard.propose(command, () -> group.propose(new StreamEntry(number, command)))
+            guard.propose(command, () -> group.propose(Proposals.entry(number, command, runtime.epochNanos())))
                     .whenComplete((reply, failure) -> runner.execute(() -> then.accept(reply, cause(failure))));
         }
 

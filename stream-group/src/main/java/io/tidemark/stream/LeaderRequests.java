@@ -25,6 +25,7 @@ import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.Departure;
+import io.tidemark.stream.state.Proposals;
 import io.tidemark.stream.state.StreamReader;
 import java.util.List;
 import java.util.OptionalLong;
@@ -84,15 +85,19 @@ final class LeaderRequests {
 
     private CompletableFuture<StreamResponse> propose(
             Group<StreamEntry, StreamReply> group, int stream, StreamCommand command) {
-        return group.propose(new StreamEntry(stream, command)).thenApply(reply -> {
-            if (reply instanceof StreamReply.Left) {
-                return new StreamResponse.NotNow(Reason.NOT_HOSTED, "stream " + stream + " has left this group", null);
-            }
-            // "Unknown" is final to who asks, and a new stream's log learns of it a moment later than its nodes.
-            return reply instanceof StreamReply.UnknownStream && isHosted.test(stream)
-                    ? new StreamResponse.NotNow(Reason.NOT_HOSTED, "stream " + stream + " isn't configured yet", null)
-                    : new StreamResponse.Replied(reply);
-        });
+        return group.propose(Proposals.entry(stream, command, runtime.epochNanos()))
+                .thenApply(reply -> {
+                    if (reply instanceof StreamReply.Left) {
+                        return new StreamResponse.NotNow(
+                                Reason.NOT_HOSTED, "stream " + stream + " has left this group", null);
+                    }
+                    // "Unknown" is final to who asks, and a new stream's log learns of it a moment later than its
+                    // nodes.
+                    return reply instanceof StreamReply.UnknownStream && isHosted.test(stream)
+                            ? new StreamResponse.NotNow(
+                                    Reason.NOT_HOSTED, "stream " + stream + " isn't configured yet", null)
+                            : new StreamResponse.Replied(reply);
+                });
     }
 
     private CompletableFuture<StreamResponse> ask(

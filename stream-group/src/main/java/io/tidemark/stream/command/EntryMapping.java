@@ -23,6 +23,8 @@ import io.tidemark.stream.command.proto.TakeRecord;
 import io.tidemark.stream.model.ConfigCodec;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredNumbers;
+import io.tidemark.stream.model.ZoneOffsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Commands as protobuf, as they stand in the log. */
@@ -37,6 +39,7 @@ final class EntryMapping {
     static EntryRecord write(StreamEntry entry) {
         EntryRecord.Builder record =
                 EntryRecord.newBuilder().setStream(entry.stream()).setRules(RULES_NUMBERS.indexOf(entry.rules()));
+        entry.zones().forEach(zone -> record.addZones(ProtoBytes.wrap(zone.encode())));
         StreamCommand command = entry.command();
         switch (command.kind()) {
             case FRAME -> record.setFrame(write((StreamCommand.Frame) command));
@@ -48,7 +51,10 @@ final class EntryMapping {
             case REMOVE_EXPIRED ->
                 record.setRemoveExpired(RemoveExpiredRecord.newBuilder()
                         .setCutoffNanos(((StreamCommand.RemoveExpired) command).cutoffNanos()));
-            case FREE -> record.setFree(FreeRecord.newBuilder().setLimit(((StreamCommand.Free) command).limit()));
+            case FREE ->
+                record.setFree(FreeRecord.newBuilder()
+                        .setLimit(((StreamCommand.Free) command).limit())
+                        .addAllZones(((StreamCommand.Free) command).zones()));
             case MARK_INACTIVE ->
                 record.setMarkInactive(MarkInactiveRecord.newBuilder()
                         .setConsumerId(((StreamCommand.MarkInactive) command).consumerId()));
@@ -69,8 +75,10 @@ final class EntryMapping {
     }
 
     static StreamEntry read(EntryRecord record) {
+        List<ZoneOffsets> zones = new ArrayList<>();
+        record.getZonesList().forEach(zone -> zones.add(ZoneOffsets.decode(ProtoBytes.unwrap(zone))));
         return new StreamEntry(
-                record.getStream(), readCommand(record), StoredNumbers.value(RULES_NUMBERS, record.getRules()));
+                record.getStream(), readCommand(record), StoredNumbers.value(RULES_NUMBERS, record.getRules()), zones);
     }
 
     private static StreamCommand readCommand(EntryRecord record) {
@@ -85,7 +93,9 @@ final class EntryMapping {
                         record.getRemoveConsumer().getMetaRevision());
             case REMOVE_EXPIRED ->
                 new StreamCommand.RemoveExpired(record.getRemoveExpired().getCutoffNanos());
-            case FREE -> new StreamCommand.Free(record.getFree().getLimit());
+            case FREE ->
+                new StreamCommand.Free(
+                        record.getFree().getLimit(), record.getFree().getZonesList());
             case MARK_INACTIVE ->
                 new StreamCommand.MarkInactive(record.getMarkInactive().getConsumerId());
             case PLACE -> read(record.getPlace());

@@ -111,8 +111,18 @@ public sealed interface StreamCommand {
     /**
      * Do up to {@code limit} messages' worth of what is due by the log's time, free the space of as many that are gone
      * already, and close proposers whose time is over.
+     *
+     * @param zones the time zones that due schedules wait for; the entry carries their offsets
      */
-    record Free(int limit) implements StreamCommand {
+    record Free(int limit, List<String> zones) implements StreamCommand {
+        public Free {
+            zones = List.copyOf(zones);
+        }
+
+        public Free(int limit) {
+            this(limit, List.of());
+        }
+
         @Override
         public Kind kind() {
             return Kind.FREE;

@@ -71,6 +71,9 @@ public sealed interface StreamEffect {
     /** Something became due at a time, by the log's clock: a {@code Free} is wanted then. */
     record DueAt(int stream, long atNanos) implements StreamEffect {}
 
+    /** A schedule is due, and waits for a {@code Free} that names its time zone. */
+    record ZoneNeeded(int stream, String zone) implements StreamEffect {}
+
     /** Inclusive on both ends. */
     record SequenceRange(long first, long last) {}
 

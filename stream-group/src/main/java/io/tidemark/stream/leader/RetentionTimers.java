@@ -1,6 +1,9 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamCommand;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ final class RetentionTimers {
 
     private final LeaderLog log;
     private final LongSupplier epochNanos;
+    private final Set<String> neededZones = new TreeSet<>();
     private boolean isExpiring;
     private long nextAgeCheckNanos;
     private boolean isFreeing;
@@ -34,6 +38,12 @@ final class RetentionTimers {
 
     /** There is something to free. */
     void free() {
+        isFreeNeeded = true;
+    }
+
+    /** A schedule waits for its time zone. */
+    void needs(String zone) {
+        neededZones.add(zone);
         isFreeNeeded = true;
     }
 
@@ -92,7 +102,9 @@ final class RetentionTimers {
         isFreeNeeded = false;
         nextFreeNanos = nowNanos + FREE_INTERVAL_NANOS;
         nextDueNanos = Long.MAX_VALUE;
-        log.propose(new StreamCommand.Free(FREE_LIMIT), (reply, failure) -> {
+        StreamCommand.Free free = new StreamCommand.Free(FREE_LIMIT, List.copyOf(neededZones));
+        neededZones.clear();
+        log.propose(free, (reply, failure) -> {
             isFreeing = false;
             if (failure != null) {
                 nextFreeNanos = nowNanos + RETRY_NANOS;

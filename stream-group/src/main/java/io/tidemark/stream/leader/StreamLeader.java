@@ -275,6 +275,8 @@ public final class StreamLeader {
             retention.free();
         } else if (effect instanceof StreamEffect.DueAt due) {
             retention.dueAt(due.atNanos(), nowNanos);
+        } else if (effect instanceof StreamEffect.ZoneNeeded needed) {
+            retention.needs(needed.zone());
         } else if (effect instanceof StreamEffect.BatchAbandoned abandoned) {
             batchAbandoned(abandoned);
         } else if (effect instanceof StreamEffect.Configured) {

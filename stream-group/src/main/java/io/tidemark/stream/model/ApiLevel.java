@@ -22,7 +22,7 @@ public final class ApiLevel {
     /** Whether this server speaks the level that a header asks for; what is no number never is. */
     public static boolean isOffered(String level) {
         try {
-            return Integer.parseInt(level.strip()) <= SERVER_LEVEL;
+            return Text.parseInt(Text.strip(level)) <= SERVER_LEVEL;
         } catch (NumberFormatException e) {
             return false;
         }

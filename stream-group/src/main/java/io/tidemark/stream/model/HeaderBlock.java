@@ -20,7 +20,7 @@ public final class HeaderBlock {
     public static @Nullable String value(Bytes block, String name) {
         for (String line : lines(block)) {
             if (isOf(line, name)) {
-                return line.substring(name.length() + 1).strip();
+                return Text.strip(line.substring(name.length() + 1));
             }
         }
         return null;

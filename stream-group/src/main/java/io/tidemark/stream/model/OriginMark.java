@@ -51,7 +51,7 @@ public record OriginMark(
         }
         return Optional.of(new OriginMark(
                 parts[0],
-                Long.parseLong(parts[1]),
+                Text.parseLong(parts[1]),
                 parts.length > 3 ? parts[2] : ALL,
                 parts.length > 3 ? parts[3] : ALL,
                 parts.length > 4 ? parts[4] : "",

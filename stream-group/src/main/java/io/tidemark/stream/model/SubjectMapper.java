@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -161,7 +160,7 @@ public final class SubjectMapper {
         String name = call.group(1);
         String[] arguments = call.group(2).split(",", -1);
         // Each word may begin with a small letter or a capital.
-        String function = name.equals(name.toUpperCase(Locale.ROOT)) ? "" : name.toLowerCase(Locale.ROOT);
+        String function = name.chars().noneMatch(c -> c >= 'a' && c <= 'z') ? "" : Text.toLowerCase(name);
         return switch (function) {
             case "wildcard" -> {
                 expect(1, arguments, token);
@@ -177,7 +176,7 @@ public final class SubjectMapper {
             }
             case "split" -> {
                 expect(2, arguments, token);
-                String separator = Pattern.quote(arguments[1].strip());
+                String separator = Pattern.quote(Text.strip(arguments[1]));
                 yield changed(place(arguments[0], wildcards, token), taken -> split(taken, separator));
             }
             case "splitfromleft", "splitfromright", "slicefromleft", "slicefromright", "left", "right" -> {
@@ -194,7 +193,7 @@ public final class SubjectMapper {
         if (arguments.length > count) {
             throw new Problem("too many arguments passed to the function", token);
         }
-        if (arguments.length < count || arguments[0].isBlank()) {
+        if (arguments.length < count || Text.strip(arguments[0]).isEmpty()) {
             throw new Problem("not enough arguments passed to the function", token);
         }
     }
@@ -232,7 +231,7 @@ public final class SubjectMapper {
 
     private static int number(String argument, String token) throws Problem {
         try {
-            return Integer.parseInt(argument.strip());
+            return Text.parseInt(Text.strip(argument));
         } catch (NumberFormatException e) {
             throw new Problem("function argument is invalid or in the wrong format", token);
         }

@@ -15,6 +15,8 @@ import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.Text;
+import io.tidemark.stream.model.ZoneOffsets;
 import io.tidemark.stream.state.Overlay.Touched;
 import io.tidemark.stream.state.StoredForm.Rewritten;
 import io.tidemark.stream.state.SubjectSummary.Place;
@@ -282,13 +284,14 @@ final class Appender {
         if (!config.permissions().allowAtomic()) {
             return new Exceptional.NotStored(index, JetStreamApiError.ATOMIC_PUBLISH_DISABLED.rejected());
         }
-        StagedBatches.Step step = content.batches.take(batch, position, headers, walk, effects);
+        StagedBatches.Step step = content.batches.take(batch, position, headers, walk, stagedZone(headers), effects);
         Rejected refusal = step.refused();
         MessageBlock complete = step.complete();
         if (complete != null) {
             closeRun();
             overlay.write(0, position.timeNanos());
             near = null;
+            content.zones = content.zones.and(step.zones());
             refusal = new Appender(content, position, complete, batch, effects).appendBatch();
         }
         if (refusal != null) {
@@ -300,13 +303,25 @@ final class Appender {
                         index, String.valueOf(headers.batchId), complete.count(), content.totals.lastSequence);
     }
 
+    /** A batch is judged by the entry that commits it, which doesn't carry the zones of the earlier messages. */
+    private @Nullable ZoneOffsets stagedZone(PublishHeaders headers) {
+        return headers.scheduleTimeZone == null || !content.follows(Rules.FORMAT_7)
+                ? null
+                : content.zones
+                        .known(headers.scheduleTimeZone, position.timeNanos())
+                        .orElse(null);
+    }
+
     private void accept(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         if (headers.schedule != null
                 && headers.rollup == null
                 && config.features().allowSchedules()) {
             headers.rollup = "sub"; // a subject has one schedule
         }
-        if (rollsUp(subject, headers) && subject.wanted && (runCount > 0 || !overLimit.isEmpty())) {
+        // A message that nobody is interested in closes the run without an eviction.
+        boolean mayExceedLimits =
+                runCount > 0 || !overLimit.isEmpty() || accepted > 0 && content.follows(Rules.FORMAT_7);
+        if (rollsUp(subject, headers) && subject.wanted && mayExceedLimits) {
             // What is beyond the limits goes before the roll-up makes room, as if the messages had come one by one.
             closeRun();
             if (content.follows(Rules.FORMAT_6)) {
@@ -324,7 +339,7 @@ final class Appender {
     private static boolean rollsUp(Touched subject, PublishHeaders headers) {
         return headers.rollup != null
                 && (subject.count() > 0
-                        || headers.rollup.equalsIgnoreCase("all")
+                        || Text.equalsIgnoreCase(headers.rollup, "all")
                         || Subject.hasWildcard(subject.subject.utf8()));
     }
 
@@ -398,7 +413,8 @@ final class Appender {
             content.due.add(batch, MessageTtl.expiresAt(timeNanos, ttlNanos), sequence, DueTable.Kind.EXPIRE);
         }
         if (headers.schedule != null && config.features().allowSchedules()) {
-            content.due.add(batch, Schedules.next(headers, position.timeNanos()), sequence, DueTable.Kind.PUBLISH);
+            content.due.add(
+                    batch, Schedules.next(content, headers, position.timeNanos()), sequence, DueTable.Kind.PUBLISH);
         } else if (Schedules.ends(headers) && config.features().allowSchedules()) {
             ended.add(
                     overlay.touch(Bytes.utf8(String.valueOf(headers.scheduler))).lastSequence());

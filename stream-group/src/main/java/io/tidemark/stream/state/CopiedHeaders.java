@@ -33,7 +33,7 @@ final class CopiedHeaders {
             if (isRestored || !Judge.permitsRollups(content.config)) {
                 headers.rollup = null;
             }
-            if (!isRestored || Schedules.next(headers, nowNanos) == 0) {
+            if (!isRestored || Schedules.next(content, headers, nowNanos) == 0) {
                 headers.schedule = null;
             }
         }

@@ -6,6 +6,7 @@ import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.model.ZoneOffsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,10 +17,16 @@ final class DueWork {
 
     private static final long RESTORE_WAIT_NANOS = 1_000_000_000L;
 
+    /** How long a schedule waits if the leader doesn't know its time zone. Another leader may. */
+    private static final long UNKNOWN_ZONE_WAIT_NANOS = 60_000_000_000L;
+
     private final StreamContent content;
     private final Position position;
     private final WriteBatch batch;
     private final List<StreamEffect> effects;
+
+    /** Schedules that are due, and whose time zones the entry doesn't carry. */
+    private final List<DueTable.Row> withoutZone = new ArrayList<>();
 
     DueWork(StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects) {
         this.content = content;
@@ -44,9 +51,10 @@ final class DueWork {
             content.due.take(batch, row);
             switch (row.kind()) {
                 case EXPIRE -> expired.add(row.sequence());
-                case PUBLISH -> publish(row.sequence(), produced);
+                case PUBLISH -> publish(row, produced);
             }
         }
+        withoutZone.forEach(row -> content.due.add(batch, row.atNanos(), row.sequence(), row.kind()));
         if (produced.count() > 0) {
             new Appender(content, position, produced.build(), batch, effects).appendOwn();
         }
@@ -65,13 +73,30 @@ final class DueWork {
         }
     }
 
-    private void publish(long sequence, MessageBlock.Builder into) {
+    private void publish(DueTable.Row row, MessageBlock.Builder into) {
+        long sequence = row.sequence();
         StoredMessage schedule = content.blocks.find(batch, sequence);
-        if (schedule != null && !content.doomed(batch).includes(schedule)) {
+        if (schedule != null && !content.doomed(batch).includes(schedule) && !awaitsZone(row, schedule)) {
             long next = Schedules.fire(content, batch, position.timeNanos(), schedule, into);
             if (next > 0) {
                 content.due.add(batch, next, sequence, DueTable.Kind.PUBLISH);
             }
         }
+    }
+
+    /** Puts a schedule off until an entry brings its time zone. */
+    private boolean awaitsZone(DueTable.Row row, StoredMessage schedule) {
+        String name = PublishHeaders.scan(schedule.headers()).scheduleTimeZone;
+        if (name == null || !content.follows(Rules.FORMAT_7)) {
+            return false;
+        }
+        ZoneOffsets zone = content.zones.find(name, position.timeNanos()).orElse(null);
+        if (zone == null) {
+            withoutZone.add(row);
+            effects.add(new StreamEffect.ZoneNeeded(content.stream, name));
+        } else if (!zone.isKnown()) {
+            content.due.add(batch, position.timeNanos() + UNKNOWN_ZONE_WAIT_NANOS, row.sequence(), row.kind());
+        }
+        return zone == null || !zone.isKnown();
     }
 }

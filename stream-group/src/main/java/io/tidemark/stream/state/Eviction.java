@@ -9,6 +9,7 @@ import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.StreamConfig.StreamLimits;
 import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.Text;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.List;
 
@@ -28,7 +29,7 @@ final class Eviction {
 
     /** Removes what is older than the sequence, of the subject or of all. */
     void rollUp(String rollup, Bytes subject, long sequence) {
-        boolean isAll = rollup.equalsIgnoreCase("all");
+        boolean isAll = Text.equalsIgnoreCase(rollup, "all");
         String text = subject.utf8();
         SubjectSummary summary = content.subjects.known(batch, subject);
         if (isAll || Subject.hasWildcard(text) || summary.count > content.maxRemoved) {

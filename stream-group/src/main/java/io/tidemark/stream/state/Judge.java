@@ -13,10 +13,10 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamConfig.Discard;
 import io.tidemark.stream.model.Subject;
 import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.Text;
 import io.tidemark.stream.state.Overlay.Touched;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -261,10 +261,10 @@ final class Judge {
         if (subject.isAdded() && headers.expectedLastSubjectSequence != null) {
             return JetStreamApiError.WRONG_LAST_SEQUENCE_IN_FLIGHT.rejected();
         }
-        if (!isFirst && "all".equalsIgnoreCase(headers.rollup)) {
+        if (!isFirst && Text.equalsIgnoreCase(headers.rollup, "all")) {
             return JetStreamApiError.ROLLUP_FAILED.with("batch rollup all invalid");
         }
-        return subject.isAdded() && "sub".equalsIgnoreCase(headers.rollup)
+        return subject.isAdded() && Text.equalsIgnoreCase(headers.rollup, "sub")
                 ? JetStreamApiError.ROLLUP_FAILED.with("batch rollup sub invalid")
                 : null;
     }
@@ -277,7 +277,7 @@ final class Judge {
         if (!permitsRollups(config)) {
             return JetStreamApiError.ROLLUP_FAILED.with("rollup not permitted");
         }
-        String value = rollup.toLowerCase(Locale.ROOT);
+        String value = Text.toLowerCase(rollup);
         return value.equals("sub") || value.equals("all")
                 ? null
                 : JetStreamApiError.ROLLUP_FAILED.with("rollup value invalid: \"" + rollup + "\"");
@@ -304,7 +304,7 @@ final class Judge {
 
     private static boolean isSequence(String text, long actual) {
         try {
-            return Long.parseUnsignedLong(text) == actual && !text.startsWith("+");
+            return Text.parseUnsignedLong(text) == actual && !text.startsWith("+");
         } catch (NumberFormatException e) {
             return false;
         }

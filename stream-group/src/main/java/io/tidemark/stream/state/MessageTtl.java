@@ -1,7 +1,7 @@
 package io.tidemark.stream.state;
 
+import io.tidemark.stream.model.Text;
 import java.math.BigDecimal;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ final class MessageTtl {
 
     /** Whole seconds, in nanoseconds; {@link #NEVER}; {@link #INVALID}. What is beyond a long is its largest value. */
     static long nanos(String value) {
-        if (value.toLowerCase(Locale.ROOT).equals("never")) {
+        if (Text.toLowerCase(value).equals("never")) {
             return NEVER;
         }
         if (value.length() > 40) {

@@ -2,6 +2,7 @@ package io.tidemark.stream.state;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,7 @@ final class PublishHeaders {
     String streamSource;
 
     private static final byte[] MARK = "Nats-".getBytes(StandardCharsets.ISO_8859_1);
+    private static final byte[] ZONE_HEADER = "Nats-Schedule-Time-Zone:".getBytes(StandardCharsets.ISO_8859_1);
 
     private static final Map<String, Setter> SETTERS = Map.ofEntries(
             Map.entry("Nats-Msg-Id", (h, v) -> h.messageId = first(h.messageId, v)),
@@ -122,6 +124,22 @@ final class PublishHeaders {
         return message.headerSize() == 0 ? NONE : scan(message.headers());
     }
 
+    /** The message's {@link #scheduleTimeZone}. Cheap for messages that have none. */
+    static @Nullable String timeZone(MessageBlock.Walk message) {
+        if (message.headerSize() < ZONE_HEADER.length) {
+            return null;
+        }
+        Bytes block = message.headers();
+        byte[] array = block.array();
+        int end = block.offset() + block.size();
+        for (int line = block.offset(); line < end; line = lineAfter(array, line, end)) {
+            if (startsWith(ZONE_HEADER, array, line, end)) {
+                return scan(block).scheduleTimeZone;
+            }
+        }
+        return null;
+    }
+
     static PublishHeaders scan(Bytes block) {
         byte[] array = block.array();
         int end = block.offset() + block.size();
@@ -129,7 +147,7 @@ final class PublishHeaders {
         int line = lineAfter(array, block.offset(), end);
         while (line < end) {
             int next = lineAfter(array, line, end);
-            if (startsWithMark(array, line, end)) {
+            if (startsWith(MARK, array, line, end)) {
                 if (found == NONE) {
                     found = new PublishHeaders();
                 }
@@ -170,7 +188,7 @@ final class PublishHeaders {
         }
         Setter setter = SETTERS.get(new String(array, from, colon - from, StandardCharsets.UTF_8));
         if (setter != null) {
-            setter.set(this, new String(array, colon + 1, to - colon - 1, StandardCharsets.UTF_8).strip());
+            setter.set(this, Text.strip(new String(array, colon + 1, to - colon - 1, StandardCharsets.UTF_8)));
         }
     }
 
@@ -178,12 +196,12 @@ final class PublishHeaders {
         return before == null && !value.isEmpty() ? value : before;
     }
 
-    private static boolean startsWithMark(byte[] array, int from, int end) {
-        if (end - from < MARK.length) {
+    private static boolean startsWith(byte[] prefix, byte[] array, int from, int end) {
+        if (end - from < prefix.length) {
             return false;
         }
-        for (int i = 0; i < MARK.length; i++) {
-            if (array[from + i] != MARK[i]) {
+        for (int i = 0; i < prefix.length; i++) {
+            if (array[from + i] != prefix[i]) {
                 return false;
             }
         }

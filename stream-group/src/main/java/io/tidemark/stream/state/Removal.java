@@ -13,7 +13,7 @@ import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.state.SubjectSummary.Place;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +34,7 @@ final class Removal {
     private final WriteBatch batch;
     private final List<StreamEffect> effects;
     private final TreeMap<Long, Marks> marked = new TreeMap<>();
-    private final Map<Bytes, Taken> taken = new HashMap<>();
+    private final Map<Bytes, Taken> taken = new LinkedHashMap<>();
     private long count;
     private long bytes;
     private long bytesToRead;
@@ -52,7 +52,7 @@ final class Removal {
         private final BlockInfo info;
         private final BitSet all = new BitSet();
         private final BitSet unread = new BitSet();
-        private final Map<Bytes, BitSet> bySubject = new HashMap<>();
+        private final Map<Bytes, BitSet> bySubject = new LinkedHashMap<>();
         private long bytes;
 
         Marks(BlockInfo info) {

@@ -95,8 +95,8 @@ final class ReplicatedStream {
     }
 
     /** None of an entry's commands can be applied: no other one is from here on, see {@link Stop}. */
-    void stop(Position position, long metaRevision, RuntimeException cause, WriteBatch batch) {
-        Stop made = Stop.at(position, Math.max(metaRevision, content.totals.metaRevision), cause);
+    void stop(Position position, long metaRevision, RuntimeException cause, Rules rules, WriteBatch batch) {
+        Stop made = Stop.at(position, Math.max(metaRevision, content.totals.metaRevision), cause, rules);
         made.write(batch, stream);
         stop = made;
     }
@@ -115,6 +115,7 @@ final class ReplicatedStream {
     StreamReply apply(Position position, StreamEntry entry, WriteBatch batch, List<StreamEffect> effects) {
         StreamCommand command = entry.command();
         content.rules = entry.rules();
+        content.zones = new EntryZones(entry.zones(), entry.rules());
         Stop stopped = stop;
         if (stopped != null && !stopped.isEndedBy(command)) {
             return refuse(position, command, stopped.rejected(), batch);

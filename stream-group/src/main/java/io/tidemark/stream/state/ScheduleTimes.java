@@ -1,29 +1,31 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.stream.model.GoDuration;
+import io.tidemark.stream.model.Text;
+import io.tidemark.stream.model.ZoneOffsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * When a schedule is due: {@code @at <RFC 3339>}, {@code @every <duration>}, or a cron pattern of six fields (second, minute,
  * hour, day of month, month, day of week), {@code @daily} and the like being short for one. Whole seconds, but for
- * {@code @at}. Times are nanoseconds since the epoch. The zone {@code Local} is UTC: every replica must find the same time.
+ * {@code @at}. Times are nanoseconds since the epoch.
  */
 final class ScheduleTimes {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final int MAX_YEARS = 5;
+    private static final long MATCHES = Long.MIN_VALUE;
     private static final Map<String, String> NAMED = Map.of(
             "@yearly", "0 0 0 1 1 *",
             "@annually", "0 0 0 1 1 *",
@@ -39,9 +41,9 @@ final class ScheduleTimes {
     private final long atNanos;
     private final long everyNanos;
     private final List<Field> fields;
-    private final ZoneId zone;
+    private final ZoneOffsets zone;
 
-    private ScheduleTimes(long atNanos, long everyNanos, List<Field> fields, ZoneId zone) {
+    private ScheduleTimes(long atNanos, long everyNanos, List<Field> fields, ZoneOffsets zone) {
         this.atNanos = atNanos;
         this.everyNanos = everyNanos;
         this.fields = fields;
@@ -52,13 +54,13 @@ final class ScheduleTimes {
     private record Field(BitSet allowed, boolean isAny) {}
 
     /** Null where the pattern means nothing, or nothing with a zone. */
-    static @Nullable ScheduleTimes parse(String pattern, @Nullable String zoneName) {
+    static @Nullable ScheduleTimes parse(String pattern, @Nullable ZoneOffsets given) {
         if (pattern.startsWith("@at ") || pattern.startsWith("@every ")) {
-            return zoneName == null ? parseSimple(pattern) : null;
+            return given == null ? parseSimple(pattern) : null;
         }
-        ZoneId zone = zoneName == null ? ZoneOffset.UTC : zone(zoneName);
-        String[] texts = NAMED.getOrDefault(pattern, pattern).strip().split("\\s+");
-        if (zone == null || texts.length != 6) {
+        ZoneOffsets zone = given == null ? ZoneOffsets.UTC : given;
+        String[] texts = Text.strip(NAMED.getOrDefault(pattern, pattern)).split("\\s+");
+        if (texts.length != 6) {
             return null;
         }
         int[][] ranges = {{0, 59}, {0, 59}, {0, 23}, {1, 31}, {1, 12}, {0, 6}};
@@ -74,25 +76,16 @@ final class ScheduleTimes {
     }
 
     private static @Nullable ScheduleTimes parseSimple(String pattern) {
-        String value = pattern.substring(pattern.indexOf(' ') + 1).strip();
+        String value = Text.strip(pattern.substring(pattern.indexOf(' ') + 1));
         if (pattern.startsWith("@every")) {
             OptionalLong every = GoDuration.parse(value);
             return every.isPresent() && every.getAsLong() >= SECOND_NANOS
-                    ? new ScheduleTimes(0, every.getAsLong(), List.of(), ZoneOffset.UTC)
+                    ? new ScheduleTimes(0, every.getAsLong(), List.of(), ZoneOffsets.UTC)
                     : null;
         }
         try {
             Instant at = OffsetDateTime.parse(value).toInstant();
-            return new ScheduleTimes(at.getEpochSecond() * SECOND_NANOS + at.getNano(), 0, List.of(), ZoneOffset.UTC);
-        } catch (DateTimeException e) {
-            return null;
-        }
-    }
-
-    /** Null where it isn't known. */
-    static @Nullable ZoneId zone(String name) {
-        try {
-            return name.equals("Local") ? ZoneOffset.UTC : ZoneId.of(name);
+            return new ScheduleTimes(at.getEpochSecond() * SECOND_NANOS + at.getNano(), 0, List.of(), ZoneOffsets.UTC);
         } catch (DateTimeException e) {
             return null;
         }
@@ -121,12 +114,12 @@ final class ScheduleTimes {
     }
 
     private static int value(String text, List<String> names) {
-        int named = text.isEmpty() ? -1 : names.indexOf(text.toLowerCase(Locale.ROOT));
+        int named = text.isEmpty() ? -1 : names.indexOf(Text.toLowerCase(text));
         if (named >= 0) {
             return named;
         }
         boolean isNumber = !text.isEmpty() && text.length() < 4 && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        return isNumber ? Integer.parseInt(text) : Integer.MIN_VALUE;
+        return isNumber ? Text.parseInt(text) : Integer.MIN_VALUE;
     }
 
     /** True where it is due again after it was. */
@@ -143,24 +136,49 @@ final class ScheduleTimes {
         if (everyNanos > 0) {
             return Math.floorDiv(second * SECOND_NANOS + everyNanos, SECOND_NANOS) * SECOND_NANOS;
         }
-        ZonedDateTime time = Instant.ofEpochSecond(second + 1).atZone(zone);
-        int lastYear = time.getYear() + MAX_YEARS;
-        while (time.getYear() <= lastYear) {
-            if (!allows(4, time.getMonthValue())) {
-                time = time.truncatedTo(ChronoUnit.DAYS).withDayOfMonth(1).plusMonths(1);
-            } else if (!allowsDay(time)) {
-                time = time.truncatedTo(ChronoUnit.DAYS).plusDays(1);
-            } else if (!allows(2, time.getHour())) {
-                time = time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
-            } else if (!allows(1, time.getMinute())) {
-                time = time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
-            } else if (!allows(0, time.getSecond())) {
-                time = time.plusSeconds(1);
-            } else {
-                return time.toEpochSecond() * SECOND_NANOS;
+        long at = second + 1;
+        int lastYear = local(at).getYear() + MAX_YEARS;
+        while (local(at).getYear() <= lastYear) {
+            long candidate = candidate(at);
+            if (candidate == MATCHES) {
+                return at * SECOND_NANOS;
             }
+            // If clocks go back by half an hour, the next full hour can lie before this second.
+            at = Math.max(candidate, at + 1);
         }
         return 0;
+    }
+
+    /** The next second that may match, or {@link #MATCHES} if this one does. */
+    private long candidate(long at) {
+        LocalDateTime time = local(at);
+        if (!allows(4, time.getMonthValue())) {
+            long month = changed(startOf(ChronoUnit.DAYS, at), day -> day.withDayOfMonth(1));
+            return changed(month, first -> first.plusMonths(1));
+        }
+        if (!allowsDay(time)) {
+            return changed(startOf(ChronoUnit.DAYS, at), day -> day.plusDays(1));
+        }
+        if (!allows(2, time.getHour())) {
+            return startOf(ChronoUnit.HOURS, at) + 3600;
+        }
+        if (!allows(1, time.getMinute())) {
+            return startOf(ChronoUnit.MINUTES, at) + 60;
+        }
+        return allows(0, time.getSecond()) ? MATCHES : at + 1;
+    }
+
+    private long startOf(ChronoUnit unit, long second) {
+        return changed(second, time -> time.truncatedTo(unit));
+    }
+
+    /** The instant after a change of the local time. */
+    private long changed(long second, UnaryOperator<LocalDateTime> change) {
+        return zone.instantOf(change.apply(local(second)).toEpochSecond(ZoneOffset.UTC), zone.offsetAt(second));
+    }
+
+    private LocalDateTime local(long second) {
+        return LocalDateTime.ofEpochSecond(second + zone.offsetAt(second), 0, ZoneOffset.UTC);
     }
 
     private boolean allows(int field, int value) {
@@ -168,7 +186,7 @@ final class ScheduleTimes {
     }
 
     /** Where both days are restricted, one of them is enough. */
-    private boolean allowsDay(ZonedDateTime time) {
+    private boolean allowsDay(LocalDateTime time) {
         boolean ofMonth = allows(3, time.getDayOfMonth());
         boolean ofWeek = allows(5, time.getDayOfWeek().getValue() % 7);
         return fields.get(3).isAny || fields.get(5).isAny ? ofMonth && ofWeek : ofMonth || ofWeek;

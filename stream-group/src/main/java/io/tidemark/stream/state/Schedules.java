@@ -26,7 +26,7 @@ final class Schedules {
             StreamContent content, Reads reads, long nowNanos, Bytes subject, PublishHeaders headers) {
         StreamConfig config = content.config;
         if (headers.schedule != null) {
-            Rejected refusal = judgeSchedule(config, nowNanos, subject.utf8(), headers);
+            Rejected refusal = judgeSchedule(content, nowNanos, subject.utf8(), headers);
             if (refusal != null) {
                 return refusal;
             }
@@ -47,14 +47,16 @@ final class Schedules {
     }
 
     private static @Nullable Rejected judgeSchedule(
-            StreamConfig config, long nowNanos, String subject, PublishHeaders headers) {
+            StreamContent content, long nowNanos, String subject, PublishHeaders headers) {
+        StreamConfig config = content.config;
         if (!config.features().allowSchedules()) {
             return JetStreamApiError.MESSAGE_SCHEDULES_DISABLED.rejected();
         }
-        if (headers.scheduleTimeZone != null && ScheduleTimes.zone(headers.scheduleTimeZone) == null) {
+        if (headers.scheduleTimeZone != null
+                && content.zones.known(headers.scheduleTimeZone, nowNanos).isEmpty()) {
             return JetStreamApiError.SCHEDULE_TIME_ZONE_INVALID.rejected();
         }
-        ScheduleTimes times = times(headers);
+        ScheduleTimes times = times(content, headers, nowNanos);
         if (times == null || times.next(nowNanos) == 0) {
             return JetStreamApiError.SCHEDULE_PATTERN_INVALID.rejected();
         }
@@ -84,13 +86,22 @@ final class Schedules {
                 && config.subjects().stream().anyMatch(own -> new Subject(own).matches(subject));
     }
 
-    private static @Nullable ScheduleTimes times(PublishHeaders headers) {
-        return headers.schedule == null ? null : ScheduleTimes.parse(headers.schedule, headers.scheduleTimeZone);
+    private static @Nullable ScheduleTimes times(StreamContent content, PublishHeaders headers, long nowNanos) {
+        String pattern = headers.schedule;
+        if (pattern == null) {
+            return null;
+        }
+        return headers.scheduleTimeZone == null
+                ? ScheduleTimes.parse(pattern, null)
+                : content.zones
+                        .known(headers.scheduleTimeZone, nowNanos)
+                        .map(zone -> ScheduleTimes.parse(pattern, zone))
+                        .orElse(null);
     }
 
     /** When the schedule is due, counted from now; 0 for never. */
-    static long next(PublishHeaders headers, long nowNanos) {
-        ScheduleTimes times = times(headers);
+    static long next(StreamContent content, PublishHeaders headers, long nowNanos) {
+        ScheduleTimes times = times(content, headers, nowNanos);
         return times == null ? 0 : times.next(nowNanos);
     }
 
@@ -102,7 +113,7 @@ final class Schedules {
     static long fire(
             StreamContent content, Reads reads, long nowNanos, StoredMessage schedule, MessageBlock.Builder into) {
         PublishHeaders headers = PublishHeaders.scan(schedule.headers());
-        ScheduleTimes times = times(headers);
+        ScheduleTimes times = times(content, headers, nowNanos);
         String target = headers.scheduleTarget;
         if (times == null || target == null) {
             return 0;

@@ -16,6 +16,8 @@ import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.Text;
+import io.tidemark.stream.model.ZoneOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -33,6 +35,7 @@ final class StagedBatches {
     private static final long MAX_BYTES = 64 << 20;
     private static final int MAX_ID_LENGTH = 64;
     private static final long IDLE_NANOS = 10_000_000_000L;
+    private static final int ZONE_ROWS = 1 << 30;
     private static final String COMMIT = "Nats-Batch-Commit";
 
     private final int stream;
@@ -62,9 +65,13 @@ final class StagedBatches {
         }
     }
 
-    /** What became of a message: staged where both are null. */
-    record Step(@Nullable Rejected refused, @Nullable MessageBlock complete) {
-        private static final Step STAGED_ONLY = new Step(null, null);
+    /**
+     * What became of a message: staged where both are null.
+     *
+     * @param zones that the messages of a complete batch name
+     */
+    record Step(@Nullable Rejected refused, @Nullable MessageBlock complete, List<ZoneOffsets> zones) {
+        private static final Step STAGED_ONLY = new Step(null, null, List.of());
     }
 
     void open(Reads reads) {
@@ -97,6 +104,7 @@ final class StagedBatches {
             Position position,
             PublishHeaders headers,
             MessageBlock.Walk message,
+            @Nullable ZoneOffsets zone,
             List<StreamEffect> effects) {
         String id = String.valueOf(headers.batchId);
         if (id.length() > MAX_ID_LENGTH) {
@@ -127,6 +135,9 @@ final class StagedBatches {
                     .addRecord(message.record())
                     .build();
             batch.put(STAGED, key(before.number, sequence), single.bytes());
+            if (zone != null) {
+                batch.put(STAGED, key(before.number, ZONE_ROWS + sequence), zone.encode());
+            }
             after = new Batch(
                     id, before.number, sequence, before.bytes + message.record().size(), position.timeNanos());
         }
@@ -136,8 +147,19 @@ final class StagedBatches {
             return Step.STAGED_ONLY;
         }
         MessageBlock complete = messages(batch, after, isEnd);
+        List<ZoneOffsets> zones = zones(batch, after);
         drop(batch, after);
-        return new Step(null, complete);
+        return new Step(null, complete, zones);
+    }
+
+    private List<ZoneOffsets> zones(Reads reads, Batch of) {
+        List<ZoneOffsets> zones = new ArrayList<>();
+        try (Cursor rows = reads.scan(STAGED, key(of.number, ZONE_ROWS), key(of.number + 1, 0))) {
+            while (rows.next()) {
+                zones.add(ZoneOffsets.decode(rows.value()));
+            }
+        }
+        return zones;
     }
 
     private @Nullable Rejected judge(
@@ -181,7 +203,7 @@ final class StagedBatches {
     /** Negative where there is none, or no number. */
     private static int sequence(@Nullable String text) {
         try {
-            return text == null ? -1 : (int) Math.min(Integer.MAX_VALUE, Long.parseLong(text));
+            return text == null ? -1 : (int) Math.min(Integer.MAX_VALUE, Text.parseLong(text));
         } catch (NumberFormatException e) {
             return -1;
         }
@@ -240,7 +262,7 @@ final class StagedBatches {
     }
 
     private static Step refused(Rejected refusal) {
-        return new Step(refusal, null);
+        return new Step(refusal, null, List.of());
     }
 
     private Bytes key(long number, int sequence) {

@@ -6,6 +6,7 @@ import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param metaRevision what is newer ends it
  */
 record Stop(long index, long metaRevision, String why) {
-    static Stop at(Position position, long metaRevision, RuntimeException cause) {
-        return new Stop(position.index(), metaRevision, cause.toString());
+    /** An exception's text depends on the JVM, and even on what it has compiled: from format 7 on it is only logged. */
+    static Stop at(Position position, long metaRevision, RuntimeException cause, Rules rules) {
+        String why = rules.isAtLeast(Rules.FORMAT_7) ? "the server's log says why" : cause.toString();
+        return new Stop(position.index(), metaRevision, why);
     }
 
     static @Nullable Stop read(Reads reads, int stream) {

@@ -11,7 +11,6 @@ import io.tidemark.stream.model.SubjectMapper;
 import io.tidemark.stream.state.Overlay.Touched;
 import java.math.BigInteger;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** What a published message becomes when it is stored: its subject, headers, payload and how long it lives. One command's. */
@@ -42,7 +41,7 @@ final class StoredForm {
         if (mapper == null) {
             return walk.subjectBytes();
         }
-        SplittableRandom random = new SplittableRandom(position.index() << 20 ^ walk.index());
+        SplitMix random = new SplitMix(position.index() << 20 ^ walk.index());
         return Bytes.utf8(mapper.map(walk.subject(), random::nextInt));
     }
 

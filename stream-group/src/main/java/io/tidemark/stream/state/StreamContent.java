@@ -33,6 +33,8 @@ final class StreamContent {
     /** Those of the entry that is being applied. */
     Rules rules = Rules.CURRENT;
 
+    EntryZones zones = EntryZones.NONE;
+
     StreamConfig config;
     /** No message before it is left that {@code max_age} may remove. */
     long agedFrom = 1;

@@ -69,7 +69,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             ReplicatedStream stream = streams.find(entry.stream(), batch);
             RuntimeException own = causes.get(entry.stream());
             if (stream != null && own != null) {
-                stream.stop(position, highestRevision(entries), own, batch);
+                stream.stop(position, highestRevision(entries), own, entry.rules(), batch);
             }
         }
         return entries.stream()

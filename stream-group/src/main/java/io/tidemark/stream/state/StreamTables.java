@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   due             at (nanos, 8), sequence (8)             DueTable.Kind: what is to be done with the message then
  *   staged          batch's number (8), 0 (4)               StagedBatches.Batch
  *                   batch's number (8), its sequence (4)    MessageBlock of one message
+ *                   batch's number (8), 2^30 + sequence (4) ZoneOffsets that the message names
  *   dead_letters    see DeadLetters                         MessageBlock of one message
  *   proposers       gateway (8), loop (4), counter (8)      last number, window, open until
  *   outcomes        proposer's key, number mod window (4)   number (8), the reply

@@ -30,6 +30,7 @@ import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.WantedConsumer;
 import io.tidemark.stream.model.WantedConsumers;
 import io.tidemark.stream.state.ConsumerReader;
+import io.tidemark.stream.state.Proposals;
 import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
 import io.tidemark.stream.state.StreamTables;
@@ -216,10 +217,12 @@ final class LeaderHarness {
     /** The outcome comes once the log is applied. */
     CompletableFuture<FrameOutcome> operate(FrameOperation operation) {
         frame++;
-        return group.propose(new StreamEntry(
-                        STREAM,
-                        new StreamCommand.Frame(new ProposerId(1, 1, 1), frame, 1024, Long.MAX_VALUE, operation)))
+        return propose(new StreamCommand.Frame(new ProposerId(1, 1, 1), frame, 1024, Long.MAX_VALUE, operation))
                 .thenApply(reply -> ((StreamReply.FrameApplied) reply).outcome());
+    }
+
+    private CompletableFuture<StreamReply> propose(StreamCommand command) {
+        return group.propose(Proposals.entry(STREAM, command, () -> EPOCH + nowNanos + clockOffsetNanos));
     }
 
     void pull(String consumer, String reply, PullSpec spec) {
@@ -427,7 +430,8 @@ final class LeaderHarness {
     private final class HarnessLog implements LeaderLog {
         @Override
         public void propose(StreamCommand command, BiConsumer<@Nullable StreamReply, @Nullable Throwable> then) {
-            group.propose(new StreamEntry(STREAM, command))
+            LeaderHarness.this
+                    .propose(command)
                     .whenComplete((reply, failure) -> tasks.add(() -> then.accept(reply, failure)));
         }
 

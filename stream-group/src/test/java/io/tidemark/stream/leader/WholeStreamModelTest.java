@@ -13,6 +13,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random clients, operators and failures of one stream and its consumers, beside a {@link ReferenceStream}. A red seed is
@@ -27,14 +29,20 @@ final class WholeStreamModelTest {
         long first = Long.getLong("model.first", 1);
         long last = first + Long.getLong("model.seeds", 200) - 1;
         for (long seed = first; seed <= last; seed++) {
-            List<ModelStep> steps = steps(seed);
-            if (failure(seed, steps) != null) {
-                List<ModelStep> fewest = shrunk(seed, steps);
-                throw new AssertionError(
-                        "seed " + seed
-                                + fewest.stream().map(step -> "\n  " + step).collect(Collectors.joining()),
-                        failure(seed, fewest));
-            }
+            passes(seed);
+        }
+    }
+
+    /** The seeds here have each found a fault. */
+    @ParameterizedTest
+    @ValueSource(longs = {3170, 4055, 4144, 4364, 4455, 4457})
+    void passes(long seed) {
+        List<ModelStep> steps = steps(seed);
+        if (failure(seed, steps) != null) {
+            List<ModelStep> fewest = shrunk(seed, steps);
+            throw new AssertionError(
+                    "seed " + seed + fewest.stream().map(step -> "\n  " + step).collect(Collectors.joining()),
+                    failure(seed, fewest));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
@@ -12,6 +13,8 @@ import io.tidemark.stream.model.MessageBlock;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An entry that can't be applied stops its stream, not the replicas. */
 final class StopTest {
@@ -36,7 +39,7 @@ final class StopTest {
 
         FrameOutcome outcome = stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.OVERWRITE));
 
-        assertThat(declined(outcome)).contains("entry 4 of its log", "no summary");
+        assertThat(declined(outcome)).contains("entry 4 of its log");
         assertThat(String.join("\n", messagesAndIndex())).isEqualTo(before);
         assertThat(declined(publish("a.2"))).contains("entry 4 of its log");
         assertThat(stream.apply(new StreamCommand.Free(1))).isInstanceOf(StreamReply.Refused.class);
@@ -54,6 +57,17 @@ final class StopTest {
         assertThat(declined(publish("a.2"))).contains("stream has stopped");
         assertThat(stream.apply(stream.nextConfigure(Configs.of("S")))).isEqualTo(new StreamReply.Done());
         assertThat(publish("a.2")).isEqualTo(new FrameOutcome.Appended(3, 1, List.of()));
+    }
+
+    /** The text of an exception differs between JVMs; builds of format 6 store it all the same. */
+    @ParameterizedTest
+    @CsvSource({"FORMAT_6, true", "FORMAT_7, false"})
+    void theExceptionIsStoredOnlyByTheRulesOfFormat6(Rules rules, boolean isStored) {
+        stream.rules = rules;
+        stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.OVERWRITE));
+        stream.reopen();
+
+        assertThat(declined(publish("a.2")).contains("no summary")).isEqualTo(isStored);
     }
 
     private List<String> messagesAndIndex() {

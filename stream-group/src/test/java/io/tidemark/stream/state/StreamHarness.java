@@ -23,6 +23,7 @@ import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.ZoneOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -65,7 +66,26 @@ final class StreamHarness {
     }
 
     StreamReply apply(StreamCommand command) {
-        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command, rules));
+        return apply(command, Proposals.entry(STREAM, command, () -> timeNanos).zones());
+    }
+
+    /** As a leader proposes it whose JVM knows these zones. */
+    StreamReply apply(StreamCommand command, List<ZoneOffsets> zones) {
+        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command, rules, zones));
+    }
+
+    /** Does what is due, and brings the time zones that are asked for, as the stream's leader does. */
+    StreamReply runDue() {
+        StreamReply reply = apply(new StreamCommand.Free(10_000));
+        return neededZones().isEmpty() ? reply : apply(new StreamCommand.Free(10_000, neededZones()));
+    }
+
+    /** What the last command has asked for. */
+    List<String> neededZones() {
+        return effects.stream()
+                .filter(StreamEffect.ZoneNeeded.class::isInstance)
+                .map(effect -> ((StreamEffect.ZoneNeeded) effect).zone())
+                .toList();
     }
 
     StreamReply apply(Position position, StreamEntry entry) {

@@ -9,6 +9,7 @@ import io.tidemark.stream.command.ConsumerProgress;
 import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.model.MessageBlock;
 import java.io.IOException;
@@ -249,6 +250,7 @@ final class StreamRowsGoldenTest {
 
     private static StreamHarness stopped() {
         StreamHarness stream = stream();
+        stream.rules = Rules.FORMAT_6;
         publish(stream, "b");
         WriteBatch batch = stream.store.batch();
         Bytes prefix = StreamTables.prefix(StreamHarness.STREAM).concat(Bytes.utf8("b"));

@@ -102,7 +102,7 @@ final class StreamScenarioTest {
                     outcome(stream.frame(
                             new FrameOperation.Delete(Long.parseLong(rest.get(0)), FrameOperation.Erase.OVERWRITE)));
                 case "expire" -> reply(stream.apply(new StreamCommand.RemoveExpired(stream.timeNanos)));
-                case "free" -> reply(stream.apply(new StreamCommand.Free(10_000)));
+                case "free" -> reply(stream.runDue());
                 case "consumer" ->
                     reply(stream.apply(
                             stream.nextConsumer(Configs.consumer(rest.get(0), rest.subList(1, rest.size())))));
