@@ -2,31 +2,44 @@ package io.tidemark.cluster;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.util.UUID;
+import io.tidemark.raft.FeatureLevels;
+import java.io.IOException;
 
 /** What may know what. */
-@AnalyzeClasses(packages = "io.tidemark", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = {"io.tidemark", "org.apache.ratis.server"},
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutRatisItself.class})
 class ArchitectureTest {
+    /** In the packages of Ratis, only our own classes. */
+    static final class WithoutRatisItself implements ImportOption {
+        private static final String OURS = FeatureLevels.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .getPath();
+
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/org/apache/ratis/") || location.contains(OURS);
+        }
+    }
+
     @ArchTest
-    static final ArchRule APPLY_ASKS_NOBODY = noClasses()
-            .that()
-            .resideInAnyPackage("..stream.state..", "..meta.state..")
-            .should()
-            .callMethod(System.class, "currentTimeMillis")
-            .orShould()
-            .callMethod(System.class, "nanoTime")
-            .orShould()
-            .callMethod(UUID.class, "randomUUID")
-            .orShould()
-            .dependOnClassesThat()
-            .resideInAnyPackage("java.util.concurrent..", "java.io..", "java.nio.file..", "java.net..");
+    static void applyUsesOnlyWhatIsTheSameOnEveryJvm(JavaClasses classes) throws IOException {
+        assertThat(String.join("\n", ApplyAllowList.violations(classes)))
+                .as("used by apply, and not in apply-may-use.txt")
+                .isEmpty();
+    }
 
     @ArchTest
     static final ArchRule LEADERS_HAVE_NO_CLOCK = noClasses()
@@ -44,7 +57,8 @@ class ArchitectureTest {
     static final ArchRule ROCKSDB_STAYS_BEHIND_ITS_PACKAGE = onlyIn("org.rocksdb..", "io.tidemark.storage.rocks..");
 
     @ArchTest
-    static final ArchRule RATIS_STAYS_BEHIND_ITS_PACKAGE = onlyIn("org.apache.ratis..", "io.tidemark.raft.ratis..");
+    static final ArchRule RATIS_STAYS_BEHIND_ITS_PACKAGE =
+            onlyIn("org.apache.ratis..", "io.tidemark.raft.ratis..", "org.apache.ratis..");
 
     @ArchTest
     static final ArchRule GRPC_STAYS_BEHIND_ITS_PACKAGE = onlyIn("io.grpc..", "io.tidemark.gateway.route..");
@@ -72,6 +86,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule RAFT_KNOWS_STORAGE =
             sees("io.tidemark.raft..", "io.tidemark.storage..", "io.tidemark.raft..");
+
+    @ArchTest
+    static final ArchRule PATCHES_OF_RATIS_KNOW_RAFT_AND_STORAGE =
+            sees("org.apache.ratis..", "io.tidemark.storage..", "io.tidemark.raft..");
 
     @ArchTest
     static final ArchRule STREAMS_KNOW_RAFT_AND_STORAGE =
@@ -130,10 +148,10 @@ class ArchitectureTest {
             .orShould()
             .callMethod(System.class, "getProperty", String.class, String.class);
 
-    private static ArchRule onlyIn(String library, String home) {
+    private static ArchRule onlyIn(String library, String... homes) {
         return noClasses()
                 .that()
-                .resideOutsideOfPackage(home)
+                .resideOutsideOfPackages(homes)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(library);
