@@ -54,6 +54,9 @@ final class FrameSender {
     /** Its first frame was answered: until then a second one would be answered as if the proposer was forgotten. */
     private boolean opened;
 
+    /** A frame was sent more than once under this proposer. */
+    private boolean wasResent;
+
     private int outstanding;
     private boolean retrying;
     private boolean resendScheduled;
@@ -168,12 +171,26 @@ final class FrameSender {
             retrying = true;
         } else if (reply instanceof StreamReply.UnknownStream) {
             gone();
+        } else if (reply instanceof StreamReply.UnknownProposer unknown) {
+            unknownProposer(frame, unknown.logTimeNanos());
         } else {
-            if (reply instanceof StreamReply.UnknownProposer unknown) {
-                logTimeNanos = unknown.logTimeNanos();
-            }
             giveUpSent();
         }
+    }
+
+    /**
+     * If this node's clock is far behind the log's, a first frame comes too late to open its proposer. Unless it was sent
+     * twice, it was certainly not applied, and opens another one.
+     */
+    private void unknownProposer(OutgoingFrame frame, long timeNanos) {
+        logTimeNanos = timeNanos;
+        if (opened || wasResent || timeNanos <= openUntilNanos) {
+            giveUpSent();
+            return;
+        }
+        newProposer();
+        nextNumber = frame.number + 1;
+        ask(frame);
     }
 
     /** The first one that is sent and not answered; there is one. */
@@ -208,6 +225,7 @@ final class FrameSender {
             if (isLate(frame, now)) {
                 frame.operation = new Nothing(JetStreamApiError.SYSTEM_UNAVAILABLE.rejected());
             }
+            wasResent = true;
             ask(frame);
         }
         while (!waiting.isEmpty() && isLate(waiting.getFirst(), now)) {
@@ -252,5 +270,6 @@ final class FrameSender {
         openUntilNanos = Math.max(tasks.wallNanos(), logTimeNanos) + OPEN_NANOS;
         nextNumber = 1;
         opened = false;
+        wasResent = false;
     }
 }

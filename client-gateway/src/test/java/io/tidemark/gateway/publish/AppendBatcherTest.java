@@ -213,7 +213,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aLogWhoseTimeIsFarAheadOfThisClockCostsOneFrame() {
+    void aLogWhoseTimeIsFarAheadOfThisClockCostsNoFrame() {
         stream.timeNanos = loop.wallNanos() + Duration.ofHours(1).toNanos();
         publish("a");
         stream.answerAll();
@@ -221,9 +221,24 @@ class AppendBatcherTest {
         publish("b");
         stream.answerAll();
         loop.run();
+        stream.answerAll();
+        loop.run();
 
-        assertThat(stream.stored).containsExactly("b");
-        assertThat(acks).containsExactly("ack.b {\"stream\":\"S\",\"seq\":1}");
+        assertThat(stream.stored).containsExactly("a", "b");
+        assertThat(acks).containsExactly("ack.a {\"stream\":\"S\",\"seq\":1}", "ack.b {\"stream\":\"S\",\"seq\":2}");
+    }
+
+    @Test
+    void aFirstFrameThatWasSentTwiceOpensNoOtherProposer() {
+        publish("a");
+        stream.loseFrame();
+        stream.timeNanos = loop.wallNanos() + Duration.ofHours(1).toNanos();
+        loop.advance(Duration.ofSeconds(1).toNanos());
+        stream.answerAll();
+        loop.run();
+
+        assertThat(stream.asked).isEmpty();
+        assertThat(stream.stored).isEmpty();
     }
 
     @Test
