@@ -40,12 +40,12 @@ public final class NodeIdentity {
      * Reads the directory's identity, or draws one.
      *
      * @param name used where there is none yet: a storage keeps the name it was made with, see {@link #peer()}
-     * @throws IllegalStateException where the file is there, and neither it nor its copy can be understood
+     * @throws IllegalStateException if the file or its copy is there, and neither can be understood
      */
     public static NodeIdentity open(Path directory, String name, RandomGenerator random) {
         Path file = directory.resolve(FILE);
         try {
-            if (Files.exists(file)) {
+            if (Files.exists(file) || Files.exists(file.resolveSibling(COPY))) {
                 return existing(file);
             }
             Files.createDirectories(directory);
@@ -68,7 +68,7 @@ public final class NodeIdentity {
                                         "damaged node identity: " + file
                                                 + ". Restore the directory from a backup, or in a cluster start this node on an empty one")));
         if (own.isEmpty()) {
-            LOG.error("the node's identity is damaged, and is taken from its copy file={}", file);
+            LOG.error("the node's identity is missing or damaged, and is taken from its copy file={}", file);
         }
         if (identity.stage() == Stage.MEMBER && !own.equals(copy)) {
             try {

@@ -48,6 +48,16 @@ class NodeIdentityTest {
     }
 
     @Test
+    void aMembersMissingFileIsMadeAgainFromItsCopy() throws IOException {
+        NodeIdentity member = open("n1", 1);
+        member.enter(Stage.MEMBER, "11111111-1111-1111-1111-111111111111");
+        Files.delete(directory.resolve("node-identity"));
+
+        assertThat(open("n1", 2).peer()).isEqualTo(member.peer());
+        assertThat(directory.resolve("node-identity")).hasSameTextualContentAs(directory.resolve("node-identity.copy"));
+    }
+
+    @Test
     void aTornFileIsNoIdentity() throws IOException {
         open("n1", 1);
         Path file = directory.resolve("node-identity");
