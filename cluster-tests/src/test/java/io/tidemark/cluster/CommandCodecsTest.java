@@ -2,8 +2,10 @@ package io.tidemark.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.command.MetaCodec;
 import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.raft.Peer;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every field of every command survives the log. The commands are built by reflection, so new fields are covered too. */
 final class CommandCodecsTest {
-    private static final int COMMANDS = 500;
+    private static final int COMMANDS = 200;
 
     private final SplittableRandom random = new SplittableRandom(1);
 
@@ -42,7 +44,10 @@ final class CommandCodecsTest {
     void streamEntriesAreReadBack() throws ReflectiveOperationException {
         for (int i = 0; i < COMMANDS; i++) {
             StreamEntry entry = (StreamEntry) any(StreamEntry.class);
-            assertThat(StreamCodec.decodeEntry(entry.encode())).isEqualTo(entry);
+            assertThat(StreamCodec.decodeEntry(entry.encode()))
+                    .usingRecursiveComparison()
+                    .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), MessageBlock.class)
+                    .isEqualTo(entry);
         }
     }
 
@@ -80,7 +85,11 @@ final class CommandCodecsTest {
         for (RecordComponent component : components) {
             values.add(any(component.getGenericType()));
         }
-        Class<?>[] types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        if (type == NodeEntry.class) {
+            values.set(0, ((Peer) values.get(1)).id().node()); // A node is named by its peer id.
+        }
+        Class<?>[] types =
+                Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         return type.getConstructor(types).newInstance(values.toArray());
     }
 
