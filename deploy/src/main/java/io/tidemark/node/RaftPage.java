@@ -10,6 +10,7 @@ import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.GroupContent;
 import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.raft.ratis.audit.AuditStatus;
 import io.tidemark.storage.Bytes;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,15 +42,17 @@ final class RaftPage implements Page {
     @Override
     public void write(Json json, Query query) {
         Backend behind = backend.get();
-        RatisHost contents =
-                behind == null || !query.flag("content") ? null : behind.host().orElse(null);
+        RatisHost host = behind == null ? null : behind.host().orElse(null);
         groups(query)
                 .forEach((account, groups) -> json.object(
                         account,
                         inner -> groups.forEach((name, group) -> inner.object(name, row -> {
                             raftGroup(row, group.status());
-                            if (contents != null) {
-                                contents.content(group.id()).ifPresent(content -> raftContent(row, content));
+                            if (host != null) {
+                                host.audit().of(group.id()).ifPresent(audit -> raftAudit(row, audit.status()));
+                            }
+                            if (host != null && query.flag("content")) {
+                                host.content(group.id()).ifPresent(content -> raftContent(row, content));
                             }
                         }))));
     }
@@ -104,6 +107,25 @@ final class RaftPage implements Page {
                                                         member.peer().id().node())
                                                 .flag("known", true)
                                                 .number("lag", member.lag()))));
+    }
+
+    private static void raftAudit(Json json, AuditStatus status) {
+        json.object(
+                        "checksum",
+                        inner -> inner.number("index", status.checksumIndex())
+                                .number("value", Integer.toUnsignedLong(status.checksum()))
+                                .number("compared", status.checksumsCompared())
+                                .number("differed", status.checksumsDiffered()))
+                .object(
+                        "comparison",
+                        inner -> inner.number("index", status.comparedIndex())
+                                .text("result", status.agreement().name()))
+                .object(
+                        "scrub",
+                        inner -> inner.number("passes", status.scrubs())
+                                .number("read_bytes", status.scrubbedBytes())
+                                .number("repaired_rows", status.repairedRows())
+                                .text("damage", status.damage()));
     }
 
     private static void raftContent(Json json, GroupContent content) {

@@ -1,6 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.node.config.CommandLine;
+import io.tidemark.raft.ratis.RatisHost;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,9 +16,15 @@ final class Nodes implements AutoCloseable {
     private static final long PATIENCE_NANOS = 90_000_000_000L;
 
     private final Path directory;
+    private final HostFactory hosts;
     private final Map<String, Node> running = new HashMap<>();
 
     Nodes(Path directory) {
+        this(directory, RatisHost::open);
+    }
+
+    Nodes(Path directory, HostFactory hosts) {
+        this.hosts = hosts;
         this.directory = directory;
     }
 
@@ -43,7 +50,7 @@ final class Nodes implements AutoCloseable {
         }
         flags.addAll(more);
         CommandLine line = CommandLine.parse(flags.toArray(new String[0]));
-        Node node = new Node(Main.read(line), () -> Main.read(line));
+        Node node = new Node(Main.read(line), () -> Main.read(line), hosts);
         running.put(name + "@" + System.identityHashCode(node), node);
         node.start();
         return node;

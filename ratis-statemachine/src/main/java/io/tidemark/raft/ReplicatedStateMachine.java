@@ -2,8 +2,10 @@ package io.tidemark.raft;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a group replicates: a pure function of its key range and the command. Called by the group's apply thread alone.
@@ -39,5 +41,10 @@ public interface ReplicatedStateMachine<C extends Command, R, E> {
      */
     default boolean isAwaitedOnFollowers() {
         return false;
+    }
+
+    /** What a content holds, by stream number. Any thread: it uses nothing but its argument. */
+    default Map<Integer, Holding> holdings(Reads content) {
+        return Map.of();
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.audit.RowDigest;
 import io.tidemark.raft.ratis.proto.RangeDigests;
 import io.tidemark.raft.ratis.proto.RangeReply;
 import io.tidemark.raft.ratis.proto.RangeRequest;
@@ -163,7 +164,7 @@ final class DonorLink implements AutoCloseable {
         if (!reply.getRefused().isEmpty()) {
             throw new UnavailableException(UnavailableException.Reason.NOT_HOSTED, reply.getRefused());
         }
-        if (!reply.getContent().isEmpty() && RangeDonor.checksum(reply.getContent()) != reply.getChecksum()) {
+        if (!reply.getContent().isEmpty() && RowDigest.checksum(reply.getContent()) != reply.getChecksum()) {
             throw new InvalidProtocolBufferException("a part came with another checksum");
         }
         return reply;

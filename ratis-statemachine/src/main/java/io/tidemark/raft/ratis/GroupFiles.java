@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * notes/ID               the members that the group was formed with, empty for a member that joined; written once, kept
  *                        until the member leaves or the group is destroyed
  * votes/ID               raft-meta of a member that has left: a later one begins from it
+ * evidence/              what is kept of members that differed from the others; written by the audit
  * scan/                  empty: what Ratis scans for groups when it is built
  * port                   the port that was drawn
  * </pre>
@@ -159,6 +160,10 @@ final class GroupFiles {
     /** Reads a file whose bytes may be damaged, and no UTF-8 any more. */
     static String text(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    }
+
+    boolean isDamaged(GroupId id) {
+        return Files.exists(groups.resolve(id.toString()).resolve("damaged"));
     }
 
     /** The member can't start any more until it has left. */

@@ -7,6 +7,7 @@ import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.audit.ReplicaAudit;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.raft.ratis.transport.Member;
 import io.tidemark.storage.Bytes;
@@ -63,6 +64,9 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
 
         /** See {@link Member.Machine#beganEmpty}. */
         boolean beganEmpty();
+
+        /** Is told of each change of the content. */
+        ReplicaAudit audit();
 
         /** On the log's thread, before entries count as durable; may wait for the disk. */
         void flushing() throws IOException;
@@ -280,6 +284,11 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             Applied after = new Applied(entry.getIndex(), entry.getTerm(), timeNanos, number);
             after.write(batch);
             store.write(batch);
+            if (commands.isEmpty()) {
+                events.audit().compareAt(entry.getIndex());
+            } else {
+                events.audit().applied(entry.getIndex(), batch);
+            }
             appliedBytes += entry.getStateMachineLogEntry().getLogData().size();
             advance(after);
             spec.listener().applied(position, outcomes);
@@ -329,6 +338,13 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         setLastAppliedTermIndex(after.termIndex());
     }
 
+    /** Runs a change of the store that no entry makes. */
+    void betweenEntries(Runnable change) {
+        synchronized (writing) {
+            change.run();
+        }
+    }
+
     /**
      * Switches to a range that was fetched, between two applies.
      *
@@ -342,6 +358,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
                 return null;
             }
             range.commit();
+            events.audit().replaced();
             synchronized (lock) {
                 open();
                 spec.listener().replaced();

@@ -140,14 +140,27 @@ final class Healing {
     /** Apply, the log or a read failed: the division is of no use any more, and if it leads, another must. */
     void failed(RatisGroup<?, ?, ?> group, Throwable cause) {
         divisions.cutOff(group.id()); // At once: it would go on to acknowledge what it has in memory.
+        boolean isLost = CorruptException.isCauseOf(cause) && !group.audit().suspect(cause);
         repair(group, () -> {
             try {
-
-                if (CorruptException.isCauseOf(cause)) {
+                if (isLost) {
                     noteUnreadable(group.id(), cause);
                 }
             } finally {
                 divisions.close(group);
+            }
+        });
+    }
+
+    /** The member's content is wrong or damaged: it stops for good, so that the others take it out and fill it again. */
+    void giveUp(RatisGroup<?, ?, ?> group, String reason) {
+        repair(group, () -> {
+            DamagedGroupException cause = new DamagedGroupException(reason);
+            try {
+                group.failed(cause);
+                files.noteDamage(group.id(), reason);
+            } finally {
+                damaged.put(group.id(), reason);
             }
         });
     }

@@ -5,6 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.ratis.audit.RowDigest;
+import io.tidemark.raft.ratis.proto.AuditAnswers;
+import io.tidemark.raft.ratis.proto.AuditQuestion;
 import io.tidemark.raft.ratis.proto.RangeDigest;
 import io.tidemark.raft.ratis.proto.RangeDigests;
 import io.tidemark.raft.ratis.proto.RangeReply;
@@ -12,6 +15,7 @@ import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.raft.ratis.proto.RangeRow;
 import io.tidemark.raft.ratis.proto.RangeRows;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.StoreFormat;
 import io.tidemark.storage.Table;
@@ -25,7 +29,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,12 +82,21 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
     }
 
     private final Function<GroupId, @Nullable View> views;
+    private final Function<List<AuditQuestion>, AuditAnswers> audit;
     private final List<Table> tables;
     private final Executor slow;
     private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
 
-    /** @param views what this node holds of a group; null where that can't be trusted, or is nothing */
-    RangeDonor(Function<GroupId, @Nullable View> views, List<Table> tables, Executor slow) {
+    /**
+     * @param views what this node holds of a group; null where that can't be trusted, or is nothing
+     * @param audit answers the requests that aren't part of a transfer
+     */
+    RangeDonor(
+            Function<GroupId, @Nullable View> views,
+            Function<List<AuditQuestion>, AuditAnswers> audit,
+            List<Table> tables,
+            Executor slow) {
+        this.audit = audit;
         this.views = views;
         this.tables = tables;
         this.slow = slow;
@@ -106,6 +118,18 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
         } catch (InvalidProtocolBufferException e) {
             return refused("not a request: " + e.getMessage());
         }
+        if (request.getStep() == RangeRequest.Step.AUDIT) {
+            return checked(RangeReply.newBuilder()
+                    .setContent(audit.apply(request.getQuestionsList()).toByteString()));
+        }
+        try {
+            return step(request);
+        } catch (CorruptException e) {
+            return refused("its content can't be read: " + e.getMessage());
+        }
+    }
+
+    private RangeReply step(RangeRequest request) {
         Transfer transfer = transfers.get(request.getTransfer());
         if (transfer == null && request.getStep() == RangeRequest.Step.BEGIN) {
             return begin(request);
@@ -127,7 +151,7 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
                     transfer.close();
                     yield RangeReply.getDefaultInstance();
                 }
-                case UNRECOGNIZED -> refused("unknown step " + request.getStepValue());
+                case AUDIT, UNRECOGNIZED -> refused("unknown step " + request.getStepValue());
             };
         }
     }
@@ -175,8 +199,7 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
             if (table.name().equals(request.getTable())) {
                 Bytes to = request.getTo().isEmpty() ? null : bytes(request.getTo());
                 try (Cursor rows = transfer.view.scan(table, bytes(request.getFrom()), to)) {
-                    RangeReply.Builder reply = reading.read(rows, request);
-                    return reply.setChecksum(checksum(reply.getContent())).build();
+                    return checked(reading.read(rows, request));
                 }
             }
         }
@@ -226,10 +249,8 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
         return RangeReply.newBuilder().setRefused(reason).build();
     }
 
-    static int checksum(ByteString bytes) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes.asReadOnlyByteBuffer());
-        return (int) checksum.getValue();
+    private static RangeReply checked(RangeReply.Builder reply) {
+        return reply.setChecksum(RowDigest.checksum(reply.getContent())).build();
     }
 
     static ByteString wrap(Bytes bytes) {

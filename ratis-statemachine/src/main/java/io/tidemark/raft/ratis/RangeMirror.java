@@ -1,6 +1,7 @@
 package io.tidemark.raft.ratis;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.raft.ratis.audit.RowDigest;
 import io.tidemark.raft.ratis.proto.RangeDigest;
 import io.tidemark.raft.ratis.proto.RangeRow;
 import io.tidemark.storage.Bytes;

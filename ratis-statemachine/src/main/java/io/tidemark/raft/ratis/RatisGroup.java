@@ -11,6 +11,7 @@ import io.tidemark.raft.Leadership.Role;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.ProposedEntry.Proposal;
+import io.tidemark.raft.ratis.audit.ReplicaAudit;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.NewerFormatException;
@@ -67,6 +68,7 @@ final class RatisGroup<C extends Command, R, E>
     private final MemberStatuses statuses = new MemberStatuses();
     private final LeaderProof leaderProof = new LeaderProof();
     private final DiskWatch diskWatch;
+    private final ReplicaAudit audit;
     private final long drawnNumber = 1 + (RANDOM.nextLong() >>> 1);
 
     private volatile GroupStateMachine<C, R, E> machine;
@@ -102,6 +104,7 @@ final class RatisGroup<C extends Command, R, E>
         machine = new GroupStateMachine<>(spec, store, this);
         diskWatch = new DiskWatch(spec.id(), spec.name(), host);
         queue = new ProposalQueue<>(this, new Budget(BYTES_IN_FLIGHT_MAX, host.budget()), host.pace(), host.quick());
+        audit = host.audit(this, spec);
     }
 
     @Override
@@ -115,6 +118,11 @@ final class RatisGroup<C extends Command, R, E>
 
     GroupStateMachine<C, R, E> machine() {
         return machine;
+    }
+
+    @Override
+    public ReplicaAudit audit() {
+        return audit;
     }
 
     GroupStore store() {
@@ -150,6 +158,12 @@ final class RatisGroup<C extends Command, R, E>
     @Override
     public CompletableFuture<R> propose(C command) {
         return queue.propose(Command.stamped(command, featureLevel()));
+    }
+
+    /** On the leader: each replica compares its content with the others' at this entry. Nobody waits for it. */
+    void proposeEmptyEntry() {
+        EntryHeader header = header(machine.applied().timeNanos());
+        append(new ProposedEntry<>(header, List.of(), (entry, failure) -> {}));
     }
 
     private int featureLevel() {
@@ -253,14 +267,18 @@ final class RatisGroup<C extends Command, R, E>
         long slowNanos = Math.max(lastStampNanos, applied.timeNanos()) + (nowNanos - stampedAtNanos) / 2;
         lastStampNanos = Math.max(slowNanos, host.nowNanos());
         stampedAtNanos = nowNanos;
-        EntryHeader header = EntryHeader.newBuilder()
+        return new ProposedEntry<>(header(lastStampNanos), proposals, ended);
+    }
+
+    private EntryHeader header(long timeNanos) {
+        Applied applied = machine.applied();
+        return EntryHeader.newBuilder()
                 .setGroupNumber(applied.groupNumber() != 0 ? applied.groupNumber() : drawnNumber)
                 .setTerm(readyTerm)
                 .setCommitIndex(commitIndex())
-                .setTimeNanos(lastStampNanos)
+                .setTimeNanos(timeNanos)
                 .setFeatureLevel(featureLevel())
                 .build();
-        return new ProposedEntry<>(header, proposals, ended);
     }
 
     @Override
@@ -504,7 +522,7 @@ final class RatisGroup<C extends Command, R, E>
                 machine.member().heardLeaderAtNanos(),
                 machine.applied().index(),
                 leaderCommit());
-        return health.trouble(sample, host.timing().electionMillis(), System.nanoTime());
+        return audit.trouble().or(() -> health.trouble(sample, host.timing().electionMillis(), System.nanoTime()));
     }
 
     LeaderProof leaderProof() {
@@ -522,6 +540,7 @@ final class RatisGroup<C extends Command, R, E>
     /** The member is closed: what waits is refused. */
     void stop() {
         stopped = true;
+        host.audit().remove(audit);
         division = null;
         RangeFetch running = fetch;
         if (running != null) {

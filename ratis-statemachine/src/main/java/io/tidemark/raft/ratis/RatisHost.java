@@ -11,6 +11,8 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.raft.ratis.audit.Audit;
+import io.tidemark.raft.ratis.audit.ReplicaAudit;
 import io.tidemark.raft.ratis.transport.TransportConfig;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.DaemonThreads;
@@ -75,6 +77,7 @@ public final class RatisHost implements GroupHost {
     private final HostTiming timing;
     private final List<Table> tables;
     private final GroupFiles files;
+    private final Audit audit;
     private final RangeDonor donor;
     private final RangeFetch.Surroundings fetching;
     private final DiskReserve reserve;
@@ -130,7 +133,14 @@ public final class RatisHost implements GroupHost {
         files = new GroupFiles(config.directory());
         held.addAll(files.held());
         store.owners().stream().filter(GroupFiles::isGroup).map(GroupId::parse).forEach(held::add);
-        donor = new RangeDonor(this::view, tables, slow);
+        audit = new Audit(
+                config.self(),
+                store,
+                tables,
+                config.directory().resolve("evidence"),
+                transfer,
+                config.cluster()::featureLevel);
+        donor = new RangeDonor(this::view, audit::answer, tables, slow);
         fetching = new RangeFetch.Surroundings(config.self(), store, tables, transfer, slow, tasks);
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
@@ -175,6 +185,7 @@ public final class RatisHost implements GroupHost {
         upkeep.scheduleWithFixedDelay(guarded(pace::look), PATIENCE_MILLIS, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
         upkeep.scheduleWithFixedDelay(
                 guarded(() -> slow.execute(this::advanceRun)), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        audit.start();
         LOG.info("raft listens peer={} address={}", config.self(), address);
     }
 
@@ -228,6 +239,15 @@ public final class RatisHost implements GroupHost {
     @Override
     public String address() {
         return address;
+    }
+
+    /** Compares and scrubs this node's replicas. */
+    public Audit audit() {
+        return audit;
+    }
+
+    <C extends Command, R, E> ReplicaAudit audit(RatisGroup<C, R, E> group, GroupSpec<C, R, E> spec) {
+        return audit.add(new AuditedGroup<>(group, spec, this, tasks, files.log(spec.id())));
     }
 
     /** Answers other nodes that fetch a group's content from this one. */
@@ -384,6 +404,9 @@ public final class RatisHost implements GroupHost {
     public CompletableFuture<Void> leave(GroupId id) {
         return tasks.run(id, () -> {
             stopNow(id);
+            if (healing.damaged().containsKey(id) || files.isDamaged(id)) {
+                audit.beforeEmptying(id);
+            }
             files.leave(id);
             store.destroy(id.toString());
             forget(id);
@@ -512,6 +535,7 @@ public final class RatisHost implements GroupHost {
         }
         tasks.close();
         upkeep.shutdownNow();
+        audit.close();
         votes.noteProgress();
         groups.values().forEach(RatisGroup::stop);
         try {
@@ -541,10 +565,12 @@ public final class RatisHost implements GroupHost {
         return hosted(id).machine();
     }
 
-    /** Null where it isn't hosted, or has no trustworthy content. */
+    /** Null where it isn't hosted, or has no trustworthy content. A donor that meets damage goes on, and is scrubbed. */
     private @Nullable View view(GroupId id) {
         RatisGroup<?, ?, ?> group = running(id);
-        return group == null ? null : group.localView();
+        return group == null || group.audit().hasLost()
+                ? null
+                : new WatchedView(group.store().view(), group.audit()::suspect);
     }
 
     private @Nullable RatisGroup<?, ?, ?> running(GroupId id) {

@@ -6,7 +6,8 @@
  * Ratis has committed. {@code RatisCalls} holds every request to Ratis itself, {@code Divisions} opens and closes its part
  * of a member, {@code Healing} does so again after a failure, {@code Flushes} makes contents durable and lets logs be purged,
  * {@code GroupTasks} keeps all this in order for each group. {@code LogDoctor} judges a log before Ratis reads it; {@code
- * RangeDonor} and {@code RangeFetch} carry a group's content to a member that the log no longer reaches.
+ * RangeDonor} and {@code RangeFetch} carry a group's content to a member that the log no longer reaches. The package
+ * {@code audit} compares and scrubs the members, which it sees as {@code AuditedGroup}.
  *
  * <p>Threads: Ratis' updater thread of a group applies, and calls the listener; queues are pumped by whoever proposes;
  * what Ratis calls inside its locks is handed to the host's executor at once.

@@ -8,6 +8,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.proto.AuditAnswers;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.GroupStore;
@@ -43,7 +44,10 @@ class RangeMirrorTest {
     private int lossPercent;
 
     private final RangeDonor donor = new RangeDonor(
-            id -> theirs.find(id.toString()).map(GroupStore::view).orElse(null), TABLES, Runnable::run);
+            id -> theirs.find(id.toString()).map(GroupStore::view).orElse(null),
+            questions -> AuditAnswers.getDefaultInstance(),
+            TABLES,
+            Runnable::run);
 
     private final RangeTransfer transfer = new RangeTransfer() {
         @Override

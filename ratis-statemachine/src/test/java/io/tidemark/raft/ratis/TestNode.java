@@ -10,6 +10,8 @@ import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.Store;
+import io.tidemark.storage.Table;
 import io.tidemark.storage.memory.MemoryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +45,11 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     /** The last entry that a donor had to hold, at most, when this node asked one. */
     volatile long minIndexAsked = -1;
 
+    /** What the host is opened with next; by default {@link #store()}. */
+    Store opensWith;
+
+    List<Table> tables = List.of(RaftTables.GROUP_STATE, Register.ROWS);
+
     final CompletableFuture<String> tooOld = new CompletableFuture<>();
 
     /** At most so much is free on the disk. */
@@ -59,6 +66,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
         this.directory = directory.resolve(id.node());
         this.nodes = nodes;
         this.store = new MemoryStore();
+        opensWith = store;
         nodes.put(id, this);
     }
 
@@ -95,16 +103,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
 
     /** On a port of the test's choice; 0 is one of its own. Another's connection may have that one for the moment. */
     TestNode openOn(int port) {
-        RatisConfig config = new RatisConfig(
-                directory,
-                id,
-                "127.0.0.1",
-                port,
-                "127.0.0.1",
-                OPEN,
-                null,
-                List.of(RaftTables.GROUP_STATE, Register.ROWS),
-                this);
+        RatisConfig config = new RatisConfig(directory, id, "127.0.0.1", port, "127.0.0.1", OPEN, null, tables, this);
         Await.until(() -> opens(config), () -> "port " + port + " is in use");
         return this;
     }
@@ -113,7 +112,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
         try {
             host = RatisHost.open(
                     config,
-                    store,
+                    opensWith,
                     () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) + clockErrorNanos,
                     () -> this,
                     new Disk() {
@@ -202,13 +201,13 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     }
 
     @Override
-    public int featureLevel() {
-        return featureLevel;
+    public boolean isOnlyHolder(GroupId group) {
+        return isAlone;
     }
 
     @Override
-    public boolean isOnlyHolder(GroupId group) {
-        return isAlone;
+    public int featureLevel() {
+        return featureLevel;
     }
 
     @Override

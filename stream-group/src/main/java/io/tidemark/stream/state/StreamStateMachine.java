@@ -1,10 +1,12 @@
 package io.tidemark.stream.state;
 
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.StreamCodec;
@@ -58,6 +60,11 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
         List<StreamEffect> effects = new ArrayList<>();
         StreamReply reply = apply(position, entry, batch, effects);
         return new Outcome<>(reply, effects);
+    }
+
+    @Override
+    public Map<Integer, Holding> holdings(Reads content) {
+        return Holdings.of(content);
     }
 
     /** Stops the streams whose commands can't be applied, on all replicas alike; the others' are applied. */

@@ -1,4 +1,4 @@
-package io.tidemark.raft.ratis;
+package io.tidemark.raft.ratis.audit;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.storage.Bytes;
@@ -6,16 +6,17 @@ import io.tidemark.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
 
 /** Tells rows apart without sending them: two members that hold the same rows get the same digest. */
-final class RowDigest {
+public final class RowDigest {
     private static final int SUM_BYTES = 16;
 
     private final MessageDigest digest;
     private final ByteBuffer sizes = ByteBuffer.allocate(8);
     private long bytes;
 
-    RowDigest() {
+    public RowDigest() {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -24,7 +25,7 @@ final class RowDigest {
     }
 
     /** Adds the row that the cursor stands at. */
-    void add(Cursor row) {
+    public void add(Cursor row) {
         Bytes key = row.key();
         Bytes value = row.value();
         digest.update(sizes.clear().putInt(key.size()).putInt(value.size()).flip());
@@ -34,13 +35,20 @@ final class RowDigest {
     }
 
     /** Keys and values added since the last sum. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** The digest of the rows added since the last one. */
-    ByteString sum() {
+    public ByteString sum() {
         bytes = 0;
         return ByteString.copyFrom(digest.digest(), 0, SUM_BYTES);
+    }
+
+    /** The CRC-32C that guards a reply's content on its way. */
+    public static int checksum(ByteString bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.asReadOnlyByteBuffer());
+        return (int) checksum.getValue();
     }
 }

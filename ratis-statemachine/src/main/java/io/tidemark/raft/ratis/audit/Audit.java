@@ -1,0 +1,331 @@
+package io.tidemark.raft.ratis.audit;
+
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.proto.AuditAnswer;
+import io.tidemark.raft.ratis.proto.AuditAnswers;
+import io.tidemark.raft.ratis.proto.AuditQuestion;
+import io.tidemark.storage.CorruptException;
+import io.tidemark.storage.DaemonThreads;
+import io.tidemark.storage.GroupStore;
+import io.tidemark.storage.MemoryErrors;
+import io.tidemark.storage.Store;
+import io.tidemark.storage.Table;
+import io.tidemark.storage.View;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The audits of all replicas on one node, and the threads that drive them. Any thread. */
+public final class Audit implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
+    private static final long SCRUB_BYTES_PER_SECOND = 8 << 20;
+    private static final int COMPARISONS_PER_POLL = 16;
+    private static final long CLOSE_SECONDS = 5;
+
+    /** For how many polls' time one call of {@link #beforeEmptying} asks. */
+    private static final int WHOLE_COPY_POLLS = 3;
+
+    private static final long WHOLE_COPY_PAUSE_MILLIS = 50;
+
+    private final PeerId self;
+    private final Store store;
+    private final List<Table> tables;
+    private final Peers peers;
+    private final RowRepair repair;
+    private final Evidence evidence;
+    private final Map<GroupId, ReplicaAudit> replicas = new ConcurrentHashMap<>();
+    private final Map<GroupId, Long> readTickets = new ConcurrentHashMap<>();
+    private final BlockingQueue<ReplicaAudit> undigested = new LinkedBlockingQueue<>();
+    private final Semaphore urgentScrubs = new Semaphore(0);
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.numbered("raft-audit"));
+    private volatile Schedule schedule = Schedule.DEFAULT;
+
+    /**
+     * @param directory for evidence; made when it is needed
+     * @param featureLevel the cluster's
+     */
+    public Audit(
+            PeerId self,
+            Store store,
+            List<Table> tables,
+            Path directory,
+            Supplier<RangeTransfer> transfer,
+            IntSupplier featureLevel) {
+        this.self = self;
+        this.store = store;
+        this.tables = tables;
+        peers = new Peers(transfer, featureLevel);
+        repair = new RowRepair(tables, store, peers);
+        evidence = new Evidence(directory, tables);
+    }
+
+    public void start() {
+        repeat(this::poll);
+        repeat(this::digest);
+        repeat(this::scrub);
+    }
+
+    /** Takes effect after the next poll. */
+    public void reschedule(Schedule next) {
+        schedule = next;
+    }
+
+    /** The replica is audited from now on, until it is {@linkplain #remove removed}. */
+    public ReplicaAudit add(Replica replica) {
+        ReplicaAudit added = new ReplicaAudit(this, replica, new Scrub(replica, tables, repair, this::schedule));
+        of(replica.id()).ifPresent(this::remove);
+        replicas.put(replica.id(), added);
+        return added;
+    }
+
+    public void remove(ReplicaAudit audit) {
+        replicas.remove(audit.replica().id(), audit);
+        audit.close();
+    }
+
+    public Optional<ReplicaAudit> of(GroupId id) {
+        return Optional.ofNullable(replicas.get(id));
+    }
+
+    /** Answers another node. May wait for the disk. */
+    public AuditAnswers answer(List<AuditQuestion> questions) {
+        AuditAnswers.Builder answers = AuditAnswers.newBuilder();
+        for (AuditQuestion question : questions) {
+            Optional<ReplicaAudit> asked = of(GroupId.parse(question.getGroup()));
+            AuditAnswer.Builder answer =
+                    asked.map(replica -> replica.answer(question)).orElseGet(AuditAnswer::newBuilder);
+            if (question.hasRow()) {
+                try {
+                    repair.give(question.getGroup(), question.getRow()).ifPresent(answer::setRow);
+                } catch (CorruptException e) {
+                    asked.ifPresent(replica -> replica.suspect(e));
+                }
+            }
+            answers.addAnswers(answer);
+        }
+        return answers.build();
+    }
+
+    /**
+     * Comes before a damaged replica is emptied. It may hold the only sound copy of a row, so another replica first has to read
+     * all of its own content, and repair it. Then the evidence is completed. Waits some seconds.
+     *
+     * @throws UnavailableException if no other replica is known to be whole yet
+     */
+    public void beforeEmptying(GroupId id) throws IOException, InterruptedException {
+        GroupStore content = store.find(id.toString()).orElse(null);
+        if (content == null) {
+            return;
+        }
+        if (peers.understand() && !isWholeElsewhere(id)) {
+            throw new UnavailableException(
+                    UnavailableException.Reason.UNREACHABLE,
+                    "the damaged replica of group " + id + " is kept until another one has read all of its content");
+        }
+        try (View view = content.view()) {
+            evidence.keepRows(id, view);
+        }
+        forgetReadTicket(id);
+    }
+
+    private boolean isWholeElsewhere(GroupId id) throws InterruptedException {
+        AuditQuestion question = AuditQuestion.newBuilder()
+                .setGroup(id.toString())
+                .setReadTicket(readTicket(id))
+                .build();
+        long deadlineNanos =
+                System.nanoTime() + WHOLE_COPY_POLLS * schedule.poll().toNanos();
+        do {
+            Map<PeerId, List<AuditQuestion>> questions =
+                    peers.reachable().stream().collect(Collectors.toMap(peer -> peer, peer -> List.of(question)));
+            if (peers.ask(questions).values().stream().flatMap(List::stream).anyMatch(AuditAnswer::getWhole)) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(WHOLE_COPY_PAUSE_MILLIS);
+        } while (System.nanoTime() - deadlineNanos < 0);
+        return false;
+    }
+
+    /** One request to each other node, with the questions of all replicas. */
+    private void poll() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(schedule.poll().toNanos());
+        List<PeerId> reachable = replicas.isEmpty() ? List.of() : peers.reachable();
+        if (reachable.isEmpty()) {
+            return;
+        }
+        Map<PeerId, List<AuditQuestion>> questions = new HashMap<>();
+        Map<PeerId, List<ReplicaAudit>> askers = new HashMap<>();
+        Map<ReplicaAudit, Map<PeerId, AuditAnswer>> answers = new HashMap<>();
+        for (ReplicaAudit replica : replicas.values()) {
+            answers.put(replica, new HashMap<>());
+            replica.questions().forEach((peer, question) -> {
+                if (reachable.contains(peer)) {
+                    questions.computeIfAbsent(peer, unused -> new ArrayList<>()).add(question);
+                    askers.computeIfAbsent(peer, unused -> new ArrayList<>()).add(replica);
+                }
+            });
+        }
+        peers.ask(questions).forEach((peer, given) -> {
+            List<ReplicaAudit> asking = askers.getOrDefault(peer, List.of());
+            for (int i = 0; i < asking.size(); i++) {
+                answers.computeIfAbsent(asking.get(i), unused -> new HashMap<>())
+                        .put(peer, given.get(i));
+            }
+        });
+        review(answers);
+    }
+
+    private void review(Map<ReplicaAudit, Map<PeerId, AuditAnswer>> answers) {
+        // A view that waits for its digest keeps deleted rows on the disk.
+        int allowed = replicas.values().stream().anyMatch(ReplicaAudit::isDigesting) ? 0 : COMPARISONS_PER_POLL;
+        for (Map.Entry<ReplicaAudit, Map<PeerId, AuditAnswer>> entry : answers.entrySet()) {
+            ReplicaAudit replica = entry.getKey();
+            if (isCurrent(replica)) {
+                replica.review(entry.getValue());
+                if (replica.needsComparison(entry.getValue()) && allowed-- > 0) {
+                    replica.beginComparison();
+                }
+            }
+        }
+    }
+
+    private void digest() throws InterruptedException {
+        ReplicaAudit replica = undigested.take();
+        try {
+            replica.digest();
+        } catch (RuntimeException e) {
+            failed(replica, "comparison", e);
+        }
+    }
+
+    /** One step of the scrub that is urgent, or else has been due for longest. */
+    private void scrub() throws InterruptedException {
+        long nowNanos = System.nanoTime();
+        ReplicaAudit next = replicas.values().stream()
+                .filter(replica -> !replica.hasGivenUp())
+                .filter(replica -> replica.scrub().isUrgent() || replica.scrub().overdueNanos(nowNanos) >= 0)
+                .max(Comparator.comparing(
+                                (ReplicaAudit replica) -> replica.scrub().isUrgent())
+                        .thenComparingLong(replica -> replica.scrub().overdueNanos(nowNanos)))
+                .orElse(null);
+        long pauseNanos = schedule.poll().toNanos();
+        if (next != null) {
+            try {
+                pauseNanos = TimeUnit.SECONDS.toNanos(next.scrub().step()) / SCRUB_BYTES_PER_SECOND;
+            } catch (IOException | RuntimeException e) {
+                next.scrub().abandon();
+                failed(next, "scrub", e);
+            }
+        }
+        if (urgentScrubs.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
+            urgentScrubs.drainPermits();
+        }
+    }
+
+    /** A replica that was stopped meanwhile has no content to read any more. */
+    private void failed(ReplicaAudit replica, String what, Exception cause) {
+        if (isCurrent(replica) && !threads.isShutdown()) {
+            LOG.warn(
+                    "the {} has failed, and is repeated group={}",
+                    what,
+                    replica.replica().id(),
+                    cause);
+        }
+    }
+
+    private boolean isCurrent(ReplicaAudit replica) {
+        return replicas.get(replica.replica().id()) == replica;
+    }
+
+    private interface Step {
+        void run() throws InterruptedException;
+    }
+
+    private void repeat(Step step) {
+        threads.execute(() -> {
+            while (!threads.isShutdown()) {
+                try {
+                    step.run();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return;
+                } catch (RuntimeException | Error e) {
+                    MemoryErrors.report(e);
+                    LOG.error("the audit has failed, and goes on", e);
+                }
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        try {
+            if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the audit hasn't ended {} s after it was closed", CLOSE_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        replicas.values().forEach(this::remove);
+    }
+
+    /** Names the read that other replicas make for one refill of this node's. */
+    long readTicket(GroupId id) {
+        return readTickets.computeIfAbsent(
+                id, unused -> ThreadLocalRandom.current().nextLong());
+    }
+
+    void forgetReadTicket(GroupId id) {
+        readTickets.remove(id);
+    }
+
+    void digestSoon(ReplicaAudit replica) {
+        undigested.add(replica);
+    }
+
+    void scrubSoon() {
+        urgentScrubs.release();
+    }
+
+    PeerId self() {
+        return self;
+    }
+
+    List<Table> tables() {
+        return tables;
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    Evidence evidence() {
+        return evidence;
+    }
+
+    Schedule schedule() {
+        return schedule;
+    }
+}

@@ -1,0 +1,153 @@
+package io.tidemark.raft.ratis.audit;
+
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.audit.AuditStatus.Agreement;
+import io.tidemark.raft.ratis.proto.AuditAnswer;
+import io.tidemark.raft.ratis.proto.ContentReport;
+import io.tidemark.storage.View;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One replica's part in the latest comparison of whole contents, and what it has concluded so far. Any thread. */
+final class Comparison {
+    /** The content at the entry that began a comparison. Whoever takes it closes the view. */
+    record Pinned(long index, View view) {}
+
+    /** A new conclusion, with the reports that it rests on. */
+    record Finding(long index, Agreement agreement, Verdict verdict, Map<PeerId, ContentReport> reports) {}
+
+    private static final long NONE = -1;
+
+    private final PeerId self;
+    private final Map<PeerId, ContentReport> reports = new TreeMap<>();
+    private long index = NONE;
+    private @Nullable Pinned waiting;
+    private boolean isDigesting;
+    private boolean wasUnanimous;
+    private boolean isClosed;
+    private @Nullable Finding finding;
+
+    Comparison(PeerId self) {
+        this.self = self;
+    }
+
+    /** Takes the place of the comparison before. */
+    synchronized void begin(Pinned content) {
+        drop();
+        if (isClosed) {
+            content.view().close();
+            return;
+        }
+        index = content.index();
+        waiting = content;
+        isDigesting = true;
+    }
+
+    /** The content was replaced: nothing is known of the new one. */
+    synchronized void forget() {
+        drop();
+        finding = null;
+        wasUnanimous = false;
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        drop();
+    }
+
+    private void drop() {
+        if (waiting != null) {
+            waiting.view().close();
+            waiting = null;
+        }
+        reports.clear();
+        index = NONE;
+        isDigesting = false;
+    }
+
+    /** What is to be digested; {@link #digested} must follow. */
+    synchronized Optional<Pinned> take() {
+        Optional<Pinned> taken = Optional.ofNullable(waiting);
+        waiting = null;
+        return taken;
+    }
+
+    /** @param report null if the content couldn't be read */
+    synchronized void digested(long at, ContentReport.@Nullable Builder report) {
+        if (at == index) {
+            isDigesting = false;
+            if (report != null) {
+                reports.put(
+                        self, report.setIndex(at).setWasUnanimous(wasUnanimous).build());
+            }
+        }
+    }
+
+    synchronized boolean isDigesting() {
+        return isDigesting;
+    }
+
+    synchronized Optional<ContentReport> own() {
+        return Optional.ofNullable(reports.get(self));
+    }
+
+    /** The index of the report that the peer is to be asked for; empty if none is needed. */
+    synchronized Optional<Long> missingFrom(PeerId peer) {
+        return reports.containsKey(self) && !reports.containsKey(peer) ? Optional.of(index) : Optional.empty();
+    }
+
+    synchronized Optional<Finding> finding() {
+        return Optional.ofNullable(finding);
+    }
+
+    synchronized Agreement agreement() {
+        return finding == null ? Agreement.UNKNOWN : finding.agreement();
+    }
+
+    /** Takes the reports in the answers. Returns the finding if it is another kind than the one before. */
+    synchronized Optional<Finding> collect(Map<PeerId, AuditAnswer> answers, Set<PeerId> voters) {
+        if (!reports.containsKey(self) || !voters.contains(self)) {
+            return Optional.empty();
+        }
+        answers.forEach((peer, answer) -> {
+            if (answer.hasReport() && answer.getReport().getIndex() == index) {
+                reports.put(peer, answer.getReport());
+            }
+        });
+        Map<PeerId, ContentReport> counted = new TreeMap<>(reports);
+        counted.keySet().retainAll(voters);
+        boolean isComplete = counted.size() == voters.size();
+        // A report that is about to come may change the verdict.
+        boolean isExpected = answers.entrySet().stream()
+                .anyMatch(answer -> !counted.containsKey(answer.getKey())
+                        && answer.getValue().getRunning()
+                        && (answer.getValue().getDigesting()
+                                || answer.getValue().getAppliedIndex() < index));
+        Verdict verdict = Verdict.of(counted, voters.size());
+        Agreement before = agreement();
+        Agreement now = agreement(verdict);
+        boolean isTooEarly = now == Agreement.UNDECIDED && isExpected;
+        // The voter that is missing may be the one that holds the messages, or the one that has decided the last
+        // comparison.
+        boolean isStillDisputed = before.isTrouble() && !isComplete && now != Agreement.OUTVOTED;
+        if (now == Agreement.UNKNOWN || isTooEarly || isStillDisputed) {
+            return Optional.empty();
+        }
+        wasUnanimous = !now.isTrouble() && (wasUnanimous || (isComplete && !verdict.differ()));
+        finding = new Finding(index, now, verdict, counted);
+        return now == before ? Optional.empty() : Optional.of(finding);
+    }
+
+    private Agreement agreement(Verdict verdict) {
+        if (verdict.winners().isEmpty()) {
+            return verdict.differ() ? Agreement.UNDECIDED : Agreement.UNKNOWN;
+        }
+        if (verdict.winners().contains(self)) {
+            return verdict.isMajority() ? Agreement.AGREED : Agreement.OTHERS_EMPTY;
+        }
+        return verdict.isMajority() ? Agreement.OUTVOTED : Agreement.EMPTY;
+    }
+}

@@ -1,0 +1,68 @@
+package io.tidemark.raft.ratis.audit;
+
+import io.tidemark.raft.Holding;
+import io.tidemark.raft.RaftTables;
+import io.tidemark.raft.ratis.proto.ContentReport;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Table;
+import io.tidemark.storage.View;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Says which parts of a content are the same on all replicas, and digests them. */
+final class ContentDigest {
+    /** Faster than a scrub: the view keeps deleted rows on the disk until the digest is done. */
+    private static final long ROWS_PER_SECOND = 100_000;
+
+    private static final long ROWS_PER_PAUSE = 2_000;
+
+    private ContentDigest() {}
+
+    /** The host's own rows are left out: builds differ in which of them they write. */
+    static boolean compares(Table table) {
+        return !table.name().equals(RaftTables.GROUP_STATE.name());
+    }
+
+    /** Two JVMs may compress a large value differently. The row that describes it has its checksum. */
+    static boolean comparesValues(Table table) {
+        return table.describedBy().isEmpty();
+    }
+
+    /** Takes long. Large values aren't read: the scrub checks that each one that is described is there. */
+    static ContentReport.Builder of(View content, List<Table> tables, Map<Integer, Holding> holdings)
+            throws InterruptedException {
+        ContentReport.Builder report = ContentReport.newBuilder();
+        for (Table table : tables) {
+            if (compares(table) && comparesValues(table)) {
+                RowDigest digest = digest(content, table);
+                if (digest.bytes() > 0) {
+                    report.putDigests(table.name(), digest.sum());
+                }
+            }
+        }
+        holdings.forEach((number, held) -> report.putStreams(
+                number,
+                ContentReport.Stream.newBuilder()
+                        .setLastSequence(held.lastSequence())
+                        .setMessages(held.messages())
+                        .setOldestTimeNanos(held.oldestTimeNanos())
+                        .setStopped(held.hasStopped())
+                        .build()));
+        return report;
+    }
+
+    private static RowDigest digest(View content, Table table) throws InterruptedException {
+        RowDigest digest = new RowDigest();
+        try (Cursor rows = content.scrub(table, Bytes.EMPTY, null)) {
+            for (long count = 1; rows.next(); count++) {
+                digest.add(rows);
+                if (count % ROWS_PER_PAUSE == 0) {
+                    TimeUnit.MILLISECONDS.sleep(1000 * ROWS_PER_PAUSE / ROWS_PER_SECOND);
+                }
+            }
+        }
+        return digest;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.tidemark.raft.ratis.audit;
+
+import org.jspecify.annotations.NullMarked;
