@@ -38,6 +38,7 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
@@ -241,6 +242,40 @@ class AppendTest {
                         .build());
 
         assertThat(division().getRaftConf().getLogEntryIndex()).isEqualTo(5);
+    }
+
+    /** The candidate has a later configuration, and may be no majority without this member. */
+    @Test
+    void aMemberVotesWhateverItsOwnConfigurationSays() throws IOException {
+        Await.result(send(append(FIRST, 1, 0, 4).toBuilder()
+                .addEntries(configuration(1, 5, FIRST))
+                .build()));
+        node.host().stop(GROUP).join();
+        node.start(GROUP, founders);
+
+        assertThat(votes(FIRST, 2, TermIndex.valueOf(1, 6)))
+                .as("outside its own configuration")
+                .isTrue();
+        assertThat(votes(SECOND, 3, TermIndex.valueOf(2, 7)))
+                .as("for an unknown candidate")
+                .isTrue();
+        assertThat(votes(SECOND, 4, TermIndex.valueOf(1, 4)))
+                .as("for one that was removed")
+                .isFalse();
+
+        Await.never(Duration.ofSeconds(2), () -> !division().getInfo().isAlive(), () -> "it has stood, and closed");
+        assertThat(node.group(GROUP).leadership().term()).isEqualTo(3);
+    }
+
+    private boolean votes(PeerId candidate, long term, TermIndex lastEntry) throws IOException {
+        return ((RaftServerProtocol) division())
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(append(candidate, term, 0, -1).getServerRequest())
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(lastEntry.toProto())
+                        .build())
+                .getServerReply()
+                .getSuccess();
     }
 
     /** Such as a log with an empty open segment before an install, which takes no entry any more. */

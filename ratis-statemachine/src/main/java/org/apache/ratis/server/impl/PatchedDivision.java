@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class PatchedDivision extends RaftServerImpl {
     private static final Field UPDATER_STATE = field(StateMachineUpdater.class, "state");
     private static final Field LAST_HEARD = field(FollowerState.class, "lastRpcTime");
+    private static final Field LIFE_CYCLE = field(RaftServerImpl.class, "lifeCycle");
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** The configuration that Ratis is shown while this thread decides on an unknown candidate with a newer log. */
+    private static final ThreadLocal<@Nullable RaftConfigurationImpl> ONLY_CANDIDATE = new ThreadLocal<>();
 
     private final LongSupplier electionMillis;
     private volatile @Nullable StateMachineUpdater updater;
@@ -138,23 +143,56 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * The candidate has a configuration in which this member votes. A listener that hasn't heard of its promotion would refuse,
-     * and if the others are no majority without it, nobody could lead and tell it.
+     * A member votes whatever its own configuration says: the candidate may have a later one, and be no majority without it.
+     * Ratis refuses if this member listens or is still being added, and if it doesn't know the candidate.
      */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         synchronized (this) {
-            if (isRunning() && getRole().getCurrentRole() == RaftPeerRole.LISTENER) {
-                getRole().shutdownFollowerState();
-                getRole().transitionRole(RaftPeerRole.FOLLOWER);
-                getRole().startFollowerState(this, "a candidate counts on its vote");
+            ((LifeCycle) value(LIFE_CYCLE, this))
+                    .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
+            if (isRunning()
+                    && (getInfo().isListener()
+                            || getInfo().isFollower()
+                                    && getRole().getFollowerState().isEmpty())) {
+                follow("a candidate counts on its vote");
+            }
+            if (!getRaftConf().containsInConf(candidate)
+                    && ServerState.compareLog(
+                                    getState().getLastEntry(), TermIndex.valueOf(request.getCandidateLastEntry()))
+                            < 0) {
+                ONLY_CANDIDATE.set(RaftConfigurationImpl.newBuilder()
+                        .setConf(List.of(RaftPeer.newBuilder().setId(candidate).build()))
+                        .build());
             }
         }
-        return super.requestVote(request);
+        try {
+            return super.requestVote(request);
+        } finally {
+            ONLY_CANDIDATE.remove();
+        }
+    }
+
+    @Override
+    public RaftConfigurationImpl getRaftConf() {
+        RaftConfigurationImpl forVote = ONLY_CANDIDATE.get();
+        return forVote != null ? forVote : super.getRaftConf();
+    }
+
+    /** Starts a new election timer. */
+    private void follow(String reason) {
+        getRole().shutdownFollowerState();
+        getRole().transitionRole(RaftPeerRole.FOLLOWER);
+        getRole().startFollowerState(this, reason);
     }
 
     @Override
     synchronized void changeToCandidate(boolean isForced) {
+        if (!getRaftConf().containsInConf(getId())) {
+            follow("it has no vote for itself"); // Ratis would close it, and it couldn't vote for others.
+            return;
+        }
         getRole().setLeaderElectionPause(true); // Ratis starts no election of its own.
         super.changeToCandidate(isForced);
         Candidacy.start(this, isForced);
