@@ -58,12 +58,13 @@
     :parts [{:kind :clock :offset month-seconds :whom :follower} {:kind :restart :whom :same} {:kind :lead :whom :same}]}
    {:name "slow-election" :title "syncs take 1 s, and the leader is killed" :serves 45 :back 60
     :parts [{:kind :slow :millis 1000 :whom :all :settle 3} {:kind :kill :whom :leader}]}
-   {:name "no-descriptors" :title "the leader is killed while the others can open no file" :seconds 3 :serves 20 :back 30
-    :parts [{:kind :descriptors :whom :followers :brief true} {:kind :kill :whom :leader}]}
    {:name "scale-many" :title "30 streams get more replicas at once; their first node is killed" :many :still :seconds 3 :back 90
     :parts [{:kind :scale :whom :none} {:kind :kill :whom :first}]}
    {:name "reshape-many" :title "30 streams are scaled and moved; a power cut and a partition" :many :reshaped :seconds 5 :back 90
-    :parts [{:kind :wait :whom :none :settle 4} {:kind :power :whom :leader} {:kind :cut :whom :follower}]}])
+    :parts [{:kind :wait :whom :none :settle 4} {:kind :power :whom :leader} {:kind :cut :whom :follower}]}
+   ;; The last: a node whose store couldn't flush meanwhile may restart itself half a minute later.
+   {:name "no-descriptors" :title "the leader is killed while the others can open no file" :seconds 3 :serves 20 :back 30
+    :parts [{:kind :descriptors :whom :followers :brief true} {:kind :kill :whom :leader}]}])
 
 (def ^:private pairable
   "The parts of which any two make a fault, by name."
@@ -90,7 +91,7 @@
 
 (def listed
   "In the order of `quick`."
-  (concat singles compounds [(pair "mute" "pause") (pair "kill" "stall")]))
+  (concat singles [(pair "mute" "pause") (pair "kill" "stall")] compounds))
 
 (defn named
   "The fault of a name; throws if there is none."

@@ -12,7 +12,7 @@
 
 (defn- cluster-info
   [connection stream]
-  (:cluster (nats/api connection (str "STREAM.INFO." stream) "" 1000)))
+  (:cluster (nats/api connection (str "STREAM.INFO." stream) "" (await/patient 1000))))
 
 (defn- group
   [connection stream]

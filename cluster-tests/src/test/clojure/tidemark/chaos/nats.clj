@@ -175,7 +175,7 @@
 (defn followers
   "What a stream's leader says of its other replicas."
   [connection stream]
-  (get-in (api connection (str "STREAM.INFO." stream) "" 1000) [:cluster :replicas]))
+  (get-in (api connection (str "STREAM.INFO." stream) "" (await/patient 1000)) [:cluster :replicas]))
 
 (defn decoded
   "The payload of a message that an API answer holds."

@@ -52,7 +52,7 @@
 (defn members
   "The nodes that carry a stream, if no change is under way and all of them are current."
   [connection stream]
-  (let [{:keys [config], {:keys [leader replicas desired]} :cluster} (nats/api connection (str "STREAM.INFO." stream) "" 1000)]
+  (let [{:keys [config], {:keys [leader replicas desired]} :cluster} (nats/api connection (str "STREAM.INFO." stream) "" (await/patient 1000))]
     (when (and leader (not desired) (every? :current replicas) (= (:num_replicas config) (inc (count replicas))))
       (cons leader (map :name replicas)))))
 
