@@ -3,6 +3,7 @@ package io.tidemark.cluster.seeded;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ratis.GroupContent;
 import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.raft.ratis.audit.ReplicaAudit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,12 +43,24 @@ final class ContentMonitor {
     boolean sample(GroupId group, List<SeededNode> members) {
         Set<Long> indexes = new HashSet<>();
         for (SeededNode node : members) {
+            checkAudit(group, node);
             Optional<GroupContent> content = node.host().flatMap((RatisHost host) -> host.content(group));
             indexes.add(content.map(GroupContent::index).orElse(-1L));
             content.filter(found -> found.index() >= 0)
                     .ifPresent(found -> compare(group, new Sample(node.name(), found)));
         }
         return indexes.size() == 1 && !indexes.contains(-1L);
+    }
+
+    /** The nodes' own audit has a replica that differs refilled, which could hide the difference from the samples. */
+    private void checkAudit(GroupId group, SeededNode node) {
+        node.host()
+                .flatMap(host -> host.audit().of(group))
+                .map(ReplicaAudit::status)
+                .filter(status -> status.checksumsDiffered() > 0)
+                .ifPresent(status -> verdict.violated(
+                        Invariant.EQUAL_CONTENT_AT_EQUAL_INDEX,
+                        "group " + group + ": the audit of " + node.name() + " has found " + status));
     }
 
     private void compare(GroupId group, Sample sample) {

@@ -117,17 +117,11 @@ final class RaftMonitor {
     private static boolean lacks(Division division, Committed entry) {
         RaftLog log = division.getRaftLog();
         TermIndex own = log.getTermIndex(entry.index());
-        boolean differs = own == null ? log.getStartIndex() <= entry.index() : own.getTerm() != entry.term();
+        boolean differs = own == null ? entry.index() > log.getLastCommittedIndex() : own.getTerm() != entry.term();
         return differs
                 && entry.index() > log.getSnapshotIndex()
-                && (own != null || !isPurged(division, entry.index()))
                 && log.isOpened()
                 && !division.getInfo().getLifeCycleState().isClosingOrClosed();
-    }
-
-    private static boolean isPurged(Division division, long index) {
-        RaftLog log = division.getRaftLog();
-        return log.getStartIndex() < 0 && index <= division.getInfo().getLastAppliedIndex();
     }
 
     private boolean leads(History history, Division division, long term) {

@@ -236,7 +236,7 @@ final class Recovery {
                         log.getStartIndex(),
                         log.getFlushIndex(),
                         log.getLastCommittedIndex(),
-                        division.getInfo().getLastAppliedIndex(),
+                        status(node, group).map(GroupStatus::appliedIndex).orElse(-1L),
                         division.getRaftConf());
     }
 }

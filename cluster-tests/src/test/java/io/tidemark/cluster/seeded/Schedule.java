@@ -79,6 +79,7 @@ record Schedule(int nodes, int streams, Map<Activity, Integer> weights, List<Ste
             steps.add(choices.isEmpty() ? Activity.PUBLISH : dice.oneOf(choices));
             steps.pause(dice.oneOf(0, 0, 20, 200, 1000));
         }
+        steps.add("wait a while for requests and moves to end", SeededCluster::awaitWork);
         if (mayIdle && dice.chance(50)) {
             steps.add(Activity.IDLE);
         } else {

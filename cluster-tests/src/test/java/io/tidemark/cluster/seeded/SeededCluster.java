@@ -17,7 +17,14 @@ import org.apache.logging.log4j.LogManager;
 final class SeededCluster {
     private static final int SAMPLE_MILLIS = 15;
 
+    /** On a busy machine, many first elections at once only time each other out. */
+    private static final int CREATED_AT_ONCE = 4;
+
+    /** {@link #awaitWork} takes at most the timeout divided by this. */
+    private static final int WORK_SHARE = 15;
+
     private final Verdict verdict;
+    private final long workMillis;
     private final Network network;
     private final Pauses pauses = new Pauses();
     private final List<SeededNode> nodes = new ArrayList<>();
@@ -32,6 +39,7 @@ final class SeededCluster {
     /** @param timeout for each stage of a recovery */
     SeededCluster(int size, Path directory, Verdict verdict, Duration timeout) throws IOException {
         this.verdict = verdict;
+        workMillis = timeout.toMillis() / WORK_SHARE;
         raft = new RaftMonitor(verdict);
         network = new Network(size, verdict, raft::observe);
         for (int number = 1; number <= size; number++) {
@@ -61,11 +69,14 @@ final class SeededCluster {
 
     /** @param replicas by the stream's name */
     void create(Map<String, Integer> replicas) throws IOException, InterruptedException {
-        recovery.awaitEach(
-                Invariant.LEADER_AFTER_CALM,
-                "isn't created",
-                replicas.keySet(),
-                stream -> workload.create(stream, replicas.getOrDefault(stream, 0)));
+        List<String> streams = List.copyOf(replicas.keySet());
+        for (int from = 0; from < streams.size(); from += CREATED_AT_ONCE) {
+            recovery.awaitEach(
+                    Invariant.LEADER_AFTER_CALM,
+                    "isn't created",
+                    streams.subList(from, Math.min(streams.size(), from + CREATED_AT_ONCE)),
+                    stream -> workload.create(stream, replicas.getOrDefault(stream, 0)));
+        }
     }
 
     /** From now on, except in idle spells and calms, a message goes to a random stream so often. */
@@ -87,6 +98,15 @@ final class SeededCluster {
         isPublishing = false;
         pause(millis);
         isPublishing = true;
+    }
+
+    /** Lets requests and moves that are under way meet the faults, also on a slow machine. */
+    void awaitWork() {
+        Deadline.in(workMillis)
+                .awaitWhile(() -> verdict.violation().isEmpty()
+                        && (workload.isBusy()
+                                || workload.image().streams().values().stream()
+                                        .anyMatch(stream -> stream.replicas().areMembersChanging())));
     }
 
     void flush() {

@@ -164,7 +164,7 @@ final class SeededNode {
         }
     }
 
-    /** This node's requests for other members' content fail. */
+    /** This node reaches no donor, as if its routes were down. */
     void failTransfers(Deadline until) {
         transfersFail = until;
     }
@@ -217,7 +217,7 @@ final class SeededNode {
         return new RangeTransfer() {
             @Override
             public List<PeerId> reachable() {
-                return real.reachable();
+                return transfersFail.isAhead() ? List.of() : real.reachable();
             }
 
             @Override

@@ -140,10 +140,11 @@ final class Steps {
 
     private void scale() {
         int replicas = dice.oneOf(1, 2, 3, 3, nodes.size(), nodes.size());
+        int otherwise = replicas == 3 ? 1 : 3;
         onStreams(
-                "scale to " + replicas + " replicas",
+                "scale to " + replicas + " replicas, or from there to " + otherwise + ",",
                 someStreams(),
-                (workload, stream) -> workload.scale(stream, replicas));
+                (workload, stream) -> workload.scale(stream, replicas, otherwise));
     }
 
     private void move() {

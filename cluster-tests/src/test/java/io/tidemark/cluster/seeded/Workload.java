@@ -81,8 +81,10 @@ final class Workload {
                 .thenApply(done -> done && streams.add(stream));
     }
 
-    void scale(String stream, int replicas) {
-        operate("STREAM.UPDATE." + stream, config(stream, replicas));
+    /** @param otherwise for a stream that has so many replicas already */
+    void scale(String stream, int replicas, int otherwise) {
+        int present = assignment(stream).map(found -> found.config().replicas()).orElse(0);
+        operate("STREAM.UPDATE." + stream, config(stream, present == replicas ? otherwise : replicas));
     }
 
     /** Has another node take the place of one of the stream's replicas. */

@@ -60,7 +60,7 @@ public final class HostAccess {
         });
     }
 
-    /** Empty until the division has a role: asking an earlier one for its log would open that log. */
+    /** Empty until the division has a role: before that, it has no log. */
     public static Optional<Division> division(RatisHost host, GroupId group) {
         return Optional.ofNullable(host.calls().division(group))
                 .filter(division -> division.getInfo().getCurrentRole() != null);
