@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
 import io.nats.client.api.StreamConfiguration;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,19 @@ class DamagedNodeIT {
             }
             awaitHolding(cluster, hit, 2 * MESSAGES);
 
+            // The files of large values are gone. That keeps no node from starting.
+            hit.stop();
+            try (DirectoryStream<Path> values = Files.newDirectoryStream(files.resolve("store"), "*.blob")) {
+                int lost = 0;
+                for (Path file : values) {
+                    Files.delete(file);
+                    lost++;
+                }
+                assertThat(lost).isPositive();
+            }
+            hit.start();
+            awaitHolding(cluster, hit, 2 * MESSAGES);
+
             // The node votes again, for the metadata and for the stream.
             cluster.node("n1").kill();
             fill(cluster, hit, "S", 3);
@@ -77,7 +91,7 @@ class DamagedNodeIT {
                             .replicas(replicas)
                             .build());
             for (int i = 0; i < MESSAGES; i++) {
-                TestCluster.jetStream(connection).publish(stream, new byte[10]);
+                TestCluster.jetStream(connection).publish(stream, new byte[300]);
             }
         }
     }
