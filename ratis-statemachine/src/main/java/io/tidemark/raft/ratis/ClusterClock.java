@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * clocks known   the agreed time
  * three or more  their median
  * two            the one that hasn't jumped; at a start, the other node's agreed time, or else the earlier clock
- * one            this node's; a jump is followed after a minute
+ * one            this node's; a jump is followed after a minute, unless this node has ever known another clock
  * </pre>
  *
  * Each clock is kept as its offset from this node's monotonic clock.
@@ -111,7 +111,7 @@ final class ClusterClock {
                     "this node's clock is wrong: it is {} s {} {}",
                     Duration.ofNanos(own - agreed).abs().toSeconds(),
                     own > agreed ? "ahead of" : "behind",
-                    others.isEmpty()
+                    !isCompared && others.isEmpty()
                             ? "the time before its jump, which is used for another minute"
                             : "the cluster's time, which is used instead");
         } else if (wasWrong && !isWrong) {
@@ -121,7 +121,8 @@ final class ClusterClock {
 
     private long agreedOffset(long own, long now) {
         if (others.isEmpty()) {
-            return isWrong && now - wrongSinceNanos > JUMP_FOLLOWED_AFTER_NANOS ? own : agreedOffsetNanos;
+            boolean followsJump = !isCompared && isWrong && now - wrongSinceNanos > JUMP_FOLLOWED_AFTER_NANOS;
+            return followsJump ? own : agreedOffsetNanos;
         }
         long[] offsets = LongStream.concat(
                         LongStream.of(own), others.values().stream().mapToLong(Reading::offsetNanos))

@@ -94,6 +94,18 @@ class ClusterClockTest {
     }
 
     @Test
+    void aNodeThatLosesTheOthersDoesNotReturnToItsWrongClock() {
+        hear("b", 0);
+        hear("c", 0);
+        error = MONTH;
+
+        pass(300);
+
+        assertThat(clockError()).isZero();
+        assertThat(clock.read().getAgreedNanos()).isEqualTo(EPOCH + monotonic);
+    }
+
+    @Test
     void aNodeThatStartsWithAWrongClockTakesTheOthersTime() {
         for (long wrong : List.of(MONTH, -MONTH)) {
             error = wrong;
