@@ -267,6 +267,28 @@ class AppendTest {
         assertThat(node.group(GROUP).leadership().term()).isEqualTo(3);
     }
 
+    /** It can't stand, and the other voters of a group of four are no majority without it when the leader is lost. */
+    @Test
+    void aLeavingMemberVotesForAShorterLogThatHasTheConfigurationBefore() throws IOException {
+        PeerId third = PeerId.parse("third~00000001");
+        LogEntryProto four = configuration(1, 3, FIRST, SECOND, third, FOLLOWER);
+        LogEntryProto.Builder joint = configuration(1, 5, FIRST, SECOND, third).toBuilder();
+        joint.getConfigurationEntryBuilder()
+                .addAllOldPeers(four.getConfigurationEntry().getPeersList());
+        Await.result(send(append(FIRST, 1, 0, 2).toBuilder()
+                .addEntries(four)
+                .addEntries(entry(1, 4))
+                .addEntries(joint)
+                .build()));
+        node.host().stop(GROUP).join();
+        node.start(GROUP, founders);
+
+        assertThat(votes(SECOND, 2, TermIndex.valueOf(1, 2)))
+                .as("for one that knows three voters")
+                .isFalse();
+        assertThat(votes(SECOND, 3, TermIndex.valueOf(1, 3))).isTrue();
+    }
+
     private boolean votes(PeerId candidate, long term, TermIndex lastEntry) throws IOException {
         return ((RaftServerProtocol) division())
                 .requestVote(RequestVoteRequestProto.newBuilder()

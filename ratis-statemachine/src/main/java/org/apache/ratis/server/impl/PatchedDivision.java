@@ -6,6 +6,7 @@ import static org.apache.ratis.server.impl.PrivateFields.value;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -149,6 +151,8 @@ public final class PatchedDivision extends RaftServerImpl {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        TermIndex theirs = TermIndex.valueOf(request.getCandidateLastEntry());
+        RequestVoteRequestProto.Builder shown = request.toBuilder();
         synchronized (this) {
             ((LifeCycle) value(LIFE_CYCLE, this))
                     .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
@@ -158,20 +162,39 @@ public final class PatchedDivision extends RaftServerImpl {
                                     && getRole().getFollowerState().isEmpty())) {
                 follow("a candidate counts on its vote");
             }
-            if (!getRaftConf().containsInConf(candidate)
-                    && ServerState.compareLog(
-                                    getState().getLastEntry(), TermIndex.valueOf(request.getCandidateLastEntry()))
-                            < 0) {
+            if (isLeavingAndRedundant(theirs)) {
+                shown.setCandidateLastEntry(getState().getLastEntry().toProto());
+            } else if (!getRaftConf().containsInConf(candidate)
+                    && ServerState.compareLog(getState().getLastEntry(), theirs) < 0) {
                 ONLY_CANDIDATE.set(RaftConfigurationImpl.newBuilder()
                         .setConf(List.of(RaftPeer.newBuilder().setId(candidate).build()))
                         .build());
             }
         }
         try {
-            return super.requestVote(request);
+            return super.requestVote(shown.build());
         } finally {
             ONLY_CANDIDATE.remove();
         }
+    }
+
+    /**
+     * Whether this member's log needn't be compared. Ratis lets no member stand that is being removed, so with the longest log
+     * it would block all elections. If it leaves an even number of voters, the rest of any majority of those is a majority of the
+     * remaining ones, and holds each committed entry. The candidate has to count by that configuration, too.
+     */
+    private boolean isLeavingAndRedundant(TermIndex candidateLast) {
+        RaftConfigurationImpl known = getRaftConf();
+        if (known.containsInConf(getId())
+                || !known.containsInOldConf(getId())
+                || known.getOldConf().size() % 2 != 0
+                || !getRaftLog().contains(candidateLast)) {
+            return false;
+        }
+        long first = candidateLast.getIndex() + 1;
+        return first >= known.getLogEntryIndex()
+                || Arrays.stream(getRaftLog().getEntries(first, known.getLogEntryIndex()))
+                        .noneMatch(entry -> entry.getLogEntryBodyCase() == LogEntryBodyCase.CONFIGURATIONENTRY);
     }
 
     @Override
@@ -188,8 +211,10 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     @Override
+    @SuppressWarnings("NullAway") // For Ratis, null is no leader.
     synchronized void changeToCandidate(boolean isForced) {
         if (!getRaftConf().containsInConf(getId())) {
+            getState().setLeader(null, "a timeout");
             follow("it has no vote for itself"); // Ratis would close it, and it couldn't vote for others.
             return;
         }
