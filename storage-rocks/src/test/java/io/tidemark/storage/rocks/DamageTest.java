@@ -163,9 +163,15 @@ class DamageTest {
         fill("a", 0);
         Harm.FLIPPED.strike(newest(".sst"));
 
-        try (RocksStore store = open()) {
-            assertThatThrownBy(() -> scrub(store)).isInstanceOf(CorruptException.class);
-        }
+        RocksStore store = open();
+
+        // If a compaction has met the damage meanwhile, closing fails, too.
+        assertThatThrownBy(() -> {
+                    try (store) {
+                        scrub(store);
+                    }
+                })
+                .isInstanceOf(CorruptException.class);
     }
 
     @Test
