@@ -18,6 +18,7 @@ import io.tidemark.raft.Group;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.raft.ratis.WriteBuffers;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.StoreFormat;
 import io.tidemark.stream.StreamClient;
@@ -95,6 +96,7 @@ final class Backend implements AutoCloseable {
 
     private static void enter(Path storeDirectory) {
         try {
+            WriteBuffers.checkFit(new StoreDirectory(storeDirectory).logs());
             StoreFormat.enter(storeDirectory);
         } catch (IllegalStateException | StorageException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);

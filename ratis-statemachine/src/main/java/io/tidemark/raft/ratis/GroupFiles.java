@@ -274,7 +274,7 @@ final class GroupFiles {
         return GROUP_NAME.matcher(name).matches();
     }
 
-    private static Set<GroupId> ids(Path directory) {
+    static Set<GroupId> ids(Path directory) {
         Set<GroupId> ids = new HashSet<>();
         try (Stream<Path> children = Files.list(directory)) {
             children.map(child -> child.getFileName().toString())
