@@ -31,22 +31,9 @@ final class JsonTree {
 
     /** Throws {@link JsonProblem} where the body isn't one JSON value. */
     static Object parse(Bytes body) {
-        try {
-            try {
-                return parse(FACTORY.createParser(body.toArray()), body);
-            } catch (JsonProcessingException e) {
-                // The parser of bytes also refuses invalid UTF-8, and half a surrogate pair in a key.
-                return parse(FACTORY.createParser(body.utf8()), body);
-            }
-        } catch (JsonProcessingException e) {
-            throw JsonSyntax.problemIn(body);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Object parse(JsonParser parser, Bytes body) throws IOException {
-        try (parser) {
+        // The parser of bytes refuses invalid UTF-8, and half a surrogate pair in a key.
+        try (JsonParser parser =
+                isPlainAscii(body) ? FACTORY.createParser(body.toArray()) : FACTORY.createParser(body.utf8())) {
             if (parser.nextToken() == null) {
                 throw new JsonProblem("unexpected end of JSON input");
             }
@@ -55,20 +42,33 @@ final class JsonTree {
                 throw JsonSyntax.problemIn(body);
             }
             return value;
+        } catch (JsonProcessingException e) {
+            throw JsonSyntax.problemIn(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isPlainAscii(Bytes body) {
+        for (int i = 0; i < body.size(); i++) {
+            byte next = body.array()[body.offset() + i];
+            if (next < 0 || next == '\\') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The text with U+FFFD for each unpaired surrogate, which has no UTF-8 form and wouldn't survive being stored. */
     static String wellFormed(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                int[] points = text.codePoints()
-                        .map(point -> Character.getType(point) == Character.SURROGATE ? 0xfffd : point)
-                        .toArray();
-                return new String(points, 0, points.length);
+        char[] mended = null;
+        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+            if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+                mended = mended == null ? text.toCharArray() : mended;
+                mended[i] = '\ufffd';
             }
         }
-        return text;
+        return mended == null ? text : new String(mended);
     }
 
     /** The value as JSON text again, for messages. */
