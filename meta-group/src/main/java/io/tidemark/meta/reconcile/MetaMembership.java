@@ -26,12 +26,7 @@ final class MetaMembership {
                 .filter(member -> member.kind() == Peer.Kind.VOTER && !isKnown(member, nodes))
                 .min(Comparator.comparing(member -> live.contains(member.id().node())));
         if (gone.isPresent()) {
-            List<Peer> rest = new ArrayList<>(current);
-            rest.remove(gone.get());
-            rest.sort(Comparator.comparing(Peer::id));
-            return rest.stream().anyMatch(member -> member.kind() == Peer.Kind.VOTER)
-                    ? Optional.of(rest)
-                    : Optional.empty();
+            return without(gone.get(), current, nodes, live);
         }
         List<PeerId> voters = new ArrayList<>();
         List<Peer> wanted = new ArrayList<>();
@@ -59,6 +54,32 @@ final class MetaMembership {
         }
         wanted.sort(Comparator.comparing(Peer::id));
         return wanted.isEmpty() || kinds(wanted).equals(kinds(current)) ? Optional.empty() : Optional.of(wanted);
+    }
+
+    /** A removed node may still run, and be needed for a majority: then its successor comes first, or it stays for now. */
+    private static Optional<List<Peer>> without(
+            Peer gone, List<Peer> current, Map<String, NodeEntry> nodes, Set<String> live) {
+        List<Peer> next = new ArrayList<>(current);
+        List<Peer> rest = current.stream()
+                .filter(member -> member.kind() == Peer.Kind.VOTER && !member.equals(gone))
+                .toList();
+        long running = rest.stream()
+                .filter(member ->
+                        isKnown(member, nodes) && live.contains(member.id().node()))
+                .count();
+        if (2 * running > rest.size()) {
+            next.remove(gone);
+        } else {
+            nodes.values().stream()
+                    .filter(node -> live.contains(node.name())
+                            && rest.stream()
+                                    .noneMatch(member ->
+                                            member.id().equals(node.raft().id())))
+                    .min(Comparator.comparing(NodeEntry::name))
+                    .ifPresent(node -> put(next, node, Peer.Kind.VOTER));
+        }
+        next.sort(Comparator.comparing(Peer::id));
+        return kinds(next).equals(kinds(current)) ? Optional.empty() : Optional.of(next);
     }
 
     private static boolean grows(int voters, int candidates) {

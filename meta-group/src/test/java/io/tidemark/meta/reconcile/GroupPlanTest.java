@@ -321,10 +321,10 @@ class GroupPlanTest {
 
     @Test
     void aMetaLeaderThatWasRemovedHandsOverInsteadOfRemovingItself() {
-        here.image = image(null, node("n2"), node("n3"));
+        here.image = image(null, node("n2"), node("n3"), node("n4"));
         here.leads = true;
-        here.members = List.of(voter("n1"), voter("n2"), voter("n3"));
-        here.live = Set.of("n1", "n3");
+        here.members = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"));
+        here.live = Set.of("n1", "n3", "n4");
 
         assertThat(here.steps()).containsExactly(new Step.HandOver(META, peer("n3")));
     }

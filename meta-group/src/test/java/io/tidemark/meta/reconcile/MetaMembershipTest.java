@@ -64,6 +64,13 @@ class MetaMembershipTest {
     }
 
     @Test
+    void aRemovedVoterStaysUntilTheOthersAreARunningMajorityWithoutIt() {
+        assertThat(next("a b c", "a b", "a")).isEqualTo("stays");
+        assertThat(next("a b c d*", "a b d", "a d")).isEqualTo("a b c d");
+        assertThat(next("a b c d", "a b d", "a d")).isEqualTo("a b d");
+    }
+
+    @Test
     void removedVotersGoOneAtATime() {
         assertThat(next("a b c d e", "a b c", "a b c")).isEqualTo("a b c e");
         assertThat(next("a b c e", "a b c", "a b c")).isEqualTo("a b c");
