@@ -44,7 +44,9 @@ public final class PatchedDivision extends RaftServerImpl {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     /** The configuration that Ratis is shown while this thread decides on an unknown candidate with a newer log. */
-    private static final ThreadLocal<@Nullable RaftConfigurationImpl> ONLY_CANDIDATE = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Shown> ONLY_CANDIDATE = new ThreadLocal<>();
+
+    private record Shown(RaftServerImpl division, RaftConfigurationImpl configuration) {}
 
     private final LongSupplier electionMillis;
     private volatile @Nullable StateMachineUpdater updater;
@@ -166,9 +168,12 @@ public final class PatchedDivision extends RaftServerImpl {
                 shown.setCandidateLastEntry(getState().getLastEntry().toProto());
             } else if (!getRaftConf().containsInConf(candidate)
                     && ServerState.compareLog(getState().getLastEntry(), theirs) < 0) {
-                ONLY_CANDIDATE.set(RaftConfigurationImpl.newBuilder()
-                        .setConf(List.of(RaftPeer.newBuilder().setId(candidate).build()))
-                        .build());
+                RaftPeer peer = RaftPeer.newBuilder().setId(candidate).build();
+                ONLY_CANDIDATE.set(new Shown(
+                        this,
+                        RaftConfigurationImpl.newBuilder()
+                                .setConf(List.of(peer))
+                                .build()));
             }
         }
         try {
@@ -199,8 +204,8 @@ public final class PatchedDivision extends RaftServerImpl {
 
     @Override
     public RaftConfigurationImpl getRaftConf() {
-        RaftConfigurationImpl forVote = ONLY_CANDIDATE.get();
-        return forVote != null ? forVote : super.getRaftConf();
+        Shown forVote = ONLY_CANDIDATE.get();
+        return forVote != null && forVote.division.equals(this) ? forVote.configuration : super.getRaftConf();
     }
 
     /** Starts a new election timer. */
