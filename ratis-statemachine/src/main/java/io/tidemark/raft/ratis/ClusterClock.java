@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * clocks known   the agreed time
  * three or more  their median
- * two            the one that hasn't jumped; at a start, the other node's agreed time, or else the earlier clock
+ * two            the one that hasn't jumped; at a start, the other node's agreed time, or else the earlier clock,
+ *                unless that is before the last entry of a log
  * one            this node's; a jump is followed after a minute, unless this node has ever known another clock
  * </pre>
  *
@@ -43,10 +44,16 @@ final class ClusterClock {
     private final LongSupplier monotonic;
     private final long startedAtNanos;
     private volatile long agreedOffsetNanos;
-    private volatile boolean isCompared;
+    private volatile boolean isAnswered;
 
     // Guarded by this.
     private final Map<String, Reading> others = new HashMap<>();
+    private boolean isCompared;
+
+    /** The agreed time is one of two clocks that differ since the start. */
+    private boolean isGuessed;
+
+    private long lastEntryNanos;
     private boolean isWrong;
     private long wrongSinceNanos;
 
@@ -65,15 +72,21 @@ final class ClusterClock {
         return agree(own, agreed) ? own : agreed;
     }
 
-    /** Whether this clock was compared with another node's since the start, or has waited for that in vain. */
-    boolean isCompared() {
-        return isCompared || monotonic.getAsLong() - startedAtNanos > FIRST_READING_NANOS;
+    /** Whether another node has answered the question for its clock since the start, or was waited for in vain. */
+    boolean isUsable() {
+        return isAnswered || monotonic.getAsLong() - startedAtNanos > FIRST_READING_NANOS;
     }
 
-    ClockReading read() {
+    /** A log's last entry has this time: a clock that is before it is the wrong one of two. */
+    synchronized void sawEntry(long timeNanos) {
+        lastEntryNanos = Math.max(lastEntryNanos, timeNanos);
+        review();
+    }
+
+    synchronized ClockReading read() {
         return ClockReading.newBuilder()
                 .setWallNanos(wall.getAsLong())
-                .setAgreedNanos(isCompared ? nowNanos() : 0)
+                .setAgreedNanos(isCompared && !isGuessed ? nowNanos() : 0)
                 .build();
     }
 
@@ -87,13 +100,13 @@ final class ClusterClock {
             long offset = reading.getWallNanos() - readAtNanos;
             others.put(peer, new Reading(offset, now));
             if (!isCompared && !agree(offset, ownOffset())) {
-                agreedOffsetNanos = reading.getAgreedNanos() != 0
-                        ? reading.getAgreedNanos() - readAtNanos
-                        : Math.min(offset, ownOffset());
+                isGuessed = reading.getAgreedNanos() == 0;
+                agreedOffsetNanos = isGuessed ? Math.min(offset, ownOffset()) : reading.getAgreedNanos() - readAtNanos;
             }
+            isCompared = true;
             review();
         }
-        isCompared = true;
+        isAnswered = true;
     }
 
     /** Called about once a second. */
@@ -130,6 +143,10 @@ final class ClusterClock {
                 .toArray();
         long lower = offsets[(offsets.length - 1) / 2];
         long upper = offsets[offsets.length / 2];
+        isGuessed &= !agree(lower, upper);
+        if (isGuessed && now + lower < lastEntryNanos - TOLERANCE_NANOS && now + upper >= lastEntryNanos) {
+            return upper;
+        }
         long closer = Math.abs(lower - agreedOffsetNanos) <= Math.abs(upper - agreedOffsetNanos) ? lower : upper;
         return agree(lower, upper) || agree(closer, agreedOffsetNanos) ? closer : agreedOffsetNanos;
     }

@@ -294,6 +294,7 @@ public final class RatisHost implements GroupHost {
             files.prepare(id, spec.founders());
             GroupStore range = store.open(id.toString());
             Applied applied = durable(id, range);
+            timing.clock().sawEntry(applied.timeNanos());
             if (fresh && applied.index() >= 0) {
                 String damage = "group " + id + " has content up to " + applied.index() + ", but no log";
                 files.noteDamage(id, damage); // The next start finds a log: the one that this one has made.
@@ -624,7 +625,7 @@ public final class RatisHost implements GroupHost {
 
     /** False for a moment after the start, until the clock was compared with another node's: it may be wrong. */
     boolean knowsTheTime() {
-        return timing.clock().isCompared() || !calls.transport().hasPeers();
+        return timing.clock().isUsable() || !calls.transport().hasPeers();
     }
 
     HostTiming timing() {

@@ -110,11 +110,11 @@ class ClusterClockTest {
         for (long wrong : List.of(MONTH, -MONTH)) {
             error = wrong;
             clock = start();
-            assertThat(clock.isCompared()).isFalse();
+            assertThat(clock.isUsable()).isFalse();
 
             clock.heard("b", reading(0).setAgreedNanos(EPOCH + monotonic).build(), monotonic);
 
-            assertThat(clock.isCompared()).isTrue();
+            assertThat(clock.isUsable()).isTrue();
             assertThat(clockError()).isZero();
         }
     }
@@ -127,6 +127,30 @@ class ClusterClockTest {
         hear("b", 0);
 
         assertThat(clockError()).isZero();
+    }
+
+    @Test
+    void ofTwoNodesThatStartTogetherTheOneBeforeTheLastEntryIsWrong() {
+        for (long own : List.of(0L, -MONTH)) {
+            error = own;
+            clock = start();
+
+            hear("b", -MONTH - own);
+            clock.sawEntry(EPOCH - 60 * SECOND);
+
+            assertThat(clockError()).isZero();
+            assertThat(clock.read().getAgreedNanos())
+                    .as("a guess isn't passed on")
+                    .isZero();
+        }
+    }
+
+    @Test
+    void anAnswerOfAnEarlierBuildConfirmsNoClock() {
+        clock.heard("b", ClockReading.getDefaultInstance(), monotonic);
+
+        assertThat(clock.isUsable()).isTrue();
+        assertThat(clock.read().getAgreedNanos()).isZero();
     }
 
     @Test
