@@ -517,12 +517,17 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     Optional<String> trouble() {
+        return raftTrouble().or(audit::trouble);
+    }
+
+    /** Present if the member has had no leader, or has taken no entries, for some seconds. */
+    Optional<String> raftTrouble() {
         MemberHealth.Sample sample = new MemberHealth.Sample(
                 leadership().isLeader(),
                 machine.member().heardLeaderAtNanos(),
                 machine.applied().index(),
                 leaderCommit());
-        return audit.trouble().or(() -> health.trouble(sample, host.timing().electionMillis(), System.nanoTime()));
+        return health.trouble(sample, host.timing().electionMillis(), System.nanoTime());
     }
 
     LeaderProof leaderProof() {

@@ -86,6 +86,16 @@ record Votes(
         });
     }
 
+    /** A replica that is known to be wrong stands only if no other one was elected: it may have the longest log. */
+    @Override
+    public void checkMayStand(GroupId id) throws IOException {
+        RatisGroup<?, ?, ?> group = groups.get(id);
+        if (group != null && group.audit().hasLost() && group.raftTrouble().isEmpty()) {
+            throw new IOException("a replica that differs from the others lets them stand first");
+        }
+        VoteKeeper.super.checkMayStand(id);
+    }
+
     @Override
     public boolean needsAllVoters(GroupId id) {
         RatisGroup<?, ?, ?> group = groups.get(id);

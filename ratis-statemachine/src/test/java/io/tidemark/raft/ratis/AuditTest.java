@@ -304,6 +304,25 @@ class AuditTest {
     }
 
     @Test
+    void aReplicaThatKnowsThatItIsEmptyLetsTheOthersStandFirst() {
+        form(2, 6, ONCE);
+        put(3);
+        TestNode full = leader();
+        TestNode empty = others(full).get(0);
+        empty(empty);
+        assertThat(asksForAVote(empty, full)).isTrue();
+
+        nodes.forEach(node -> node.featureLevel = 7);
+        await(List.of(empty), Agreement.EMPTY);
+
+        await(List.of(empty), node -> full.leads(GROUP) && !asksForAVote(node, full));
+    }
+
+    private static boolean asksForAVote(TestNode candidate, TestNode voter) {
+        return candidate.host().calls().hasOpened(GROUP, voter.id());
+    }
+
+    @Test
     void aMajorityThatBeganEmptyAndHasStoredMoreOverrulesNobody() {
         form(3, 6, ONCE);
         put(3);
