@@ -62,7 +62,7 @@
     :parts [{:kind :scale :whom :none} {:kind :kill :whom :first}]}
    {:name "reshape-many" :title "30 streams are scaled and moved; a power cut and a partition" :many :reshaped :seconds 5 :back 90
     :parts [{:kind :wait :whom :none :settle 4} {:kind :power :whom :leader} {:kind :cut :whom :follower}]}
-   ;; The last: a node whose store couldn't flush meanwhile may restart itself half a minute later.
+   ;; Late: a node whose store couldn't flush meanwhile may restart itself half a minute later.
    {:name "no-descriptors" :title "the leader is killed while the others can open no file" :seconds 3 :serves 20 :back 30
     :parts [{:kind :descriptors :whom :followers :brief true} {:kind :kill :whom :leader}]}])
 
@@ -90,8 +90,9 @@
     fault))
 
 (def listed
-  "In the order of `quick`."
-  (concat singles [(pair "mute" "pause") (pair "kill" "stall")] compounds))
+  "In the order of `quick`. A node is replaced last: from then on, new streams prefer to share the groups that it leads, and
+  the streams of a fault would share one with each other."
+  (sort-by #(= "replace" (:name %)) (concat singles [(pair "mute" "pause") (pair "kill" "stall")] compounds)))
 
 (defn named
   "The fault of a name; throws if there is none."

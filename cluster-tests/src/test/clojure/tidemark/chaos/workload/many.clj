@@ -64,7 +64,8 @@
       {:stream stream
        :messages (mapv (fn [{:keys [seq subject]}] [seq (subs subject (inc (count stream)))])
                        (nats/stored connection stream {:headers_only true}))
-       :replicas (cluster/contents cluster names stream)})))
+       ;; Reading has made and deleted a consumer: the followers apply that a moment after the leader.
+       :replicas (await/until! (str "the replicas of " stream " are at one index") 5 #(cluster/contents cluster names stream))})))
 
 (defn- next-change
   [nodes]
