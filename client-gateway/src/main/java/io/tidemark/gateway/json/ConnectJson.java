@@ -1,6 +1,5 @@
 package io.tidemark.gateway.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tidemark.gateway.wire.ConnectOptions;
@@ -17,7 +16,6 @@ import java.util.Set;
 
 /** CONNECT's argument. Keys match in any case, unknown ones are skipped. */
 public final class ConnectJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
     private static final Set<String> FLAGS =
             Set.of("verbose", "pedantic", "echo", "headers", "no_responders", "tls_required", "new_account");
     private static final Set<String> TEXTS = Set.of(
@@ -27,7 +25,7 @@ public final class ConnectJson {
 
     /** What it says, over what was said before; empty where it isn't such an object. */
     public static Optional<ConnectOptions> read(Bytes json, ConnectOptions before) {
-        try (JsonParser parser = FACTORY.createParser(json.array(), json.offset(), json.size())) {
+        try (JsonParser parser = JsonTree.FACTORY.createParser(json.array(), json.offset(), json.size())) {
             Map<String, Object> fields = new HashMap<>();
             boolean fine = readObject(parser, fields) && parser.nextToken() == null;
             return fine ? Optional.of(options(fields, before)) : Optional.empty();

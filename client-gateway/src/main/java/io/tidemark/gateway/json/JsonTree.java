@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +23,9 @@ import java.util.Map;
 final class JsonTree {
     static final Object NULL = new Object();
 
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().disable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+    /** JSON is UTF-8 here: Jackson would take a body that begins with zero bytes for UTF-16 or UTF-32. */
+    static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
     private JsonTree() {}
 
@@ -31,9 +34,7 @@ final class JsonTree {
 
     /** Throws {@link JsonProblem} where the body isn't one JSON value. */
     static Object parse(Bytes body) {
-        // The parser of bytes refuses invalid UTF-8, and half a surrogate pair in a key.
-        try (JsonParser parser =
-                isPlainAscii(body) ? FACTORY.createParser(body.toArray()) : FACTORY.createParser(body.utf8())) {
+        try (JsonParser parser = parserOf(body)) {
             if (parser.nextToken() == null) {
                 throw new JsonProblem("unexpected end of JSON input");
             }
@@ -47,6 +48,15 @@ final class JsonTree {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Jackson's parser of bytes refuses invalid UTF-8 and half a surrogate pair in a key, so such a body is decoded first. */
+    private static JsonParser parserOf(Bytes body) throws IOException {
+        if (isPlainAscii(body)) {
+            return FACTORY.createParser(body.array(), body.offset(), body.size());
+        }
+        CharBuffer text = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(body.array(), body.offset(), body.size()));
+        return FACTORY.createParser(text.array(), text.arrayOffset(), text.limit());
     }
 
     private static boolean isPlainAscii(Bytes body) {

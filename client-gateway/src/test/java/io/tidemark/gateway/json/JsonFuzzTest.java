@@ -1,8 +1,12 @@
 package io.tidemark.gateway.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.tidemark.gateway.Fuzz;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.storage.Bytes;
+import java.nio.charset.Charset;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +26,15 @@ class JsonFuzzTest {
             "{\"user\":\"a\",\"pass\":\"b\",\"nkey\":\"U\",\"headers\":true,\"protocol\":1,\"leafnode_urls\":[]}",
             "+NAK {\"delay\":5}",
             "[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE"})
+    void aBodyInAnotherEncodingIsRefused(String encoding) {
+        Bytes body = Bytes.wrap("{\"name\":\"S\"}".getBytes(Charset.forName(encoding)));
+
+        assertThatThrownBy(() -> JsonTree.parse(body)).isInstanceOf(JsonProblem.class);
+        assertThat(ConnectJson.read(body, ConnectOptions.DEFAULT)).isEmpty();
+    }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
