@@ -1,6 +1,7 @@
 package io.tidemark.storage;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -8,10 +9,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Small files that a power cut leaves whole: as they were before, or as they are after a change. */
 public final class DurableFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(DurableFiles.class);
+
     private DurableFiles() {}
+
+    /**
+     * The file's bytes. A file that opens and then can't be read has a bad sector: it reads as empty, so that the caller treats
+     * it like any other damaged file.
+     */
+    public static byte[] read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            try {
+                return in.readAllBytes();
+            } catch (IOException e) {
+                LOG.warn("a file can't be read, and counts as damaged file={} cause={}", file, e.toString());
+                return new byte[0];
+            }
+        }
+    }
 
     /** Replaces the file; its content and its name are durable when this returns. */
     public static void write(Path file, String text) throws IOException {

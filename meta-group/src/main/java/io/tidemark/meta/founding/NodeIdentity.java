@@ -114,7 +114,7 @@ public final class NodeIdentity {
 
     /** Empty where the file is missing or damaged. */
     private static Optional<Content> read(Path file) throws IOException {
-        String text = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        String text = Files.exists(file) ? new String(DurableFiles.read(file), StandardCharsets.UTF_8) : "";
         String lines = text.substring(0, Math.max(0, text.lastIndexOf(END)));
         if (!text.equals(sealed(lines)) && !text.equals(lines + END + "\n")) {
             return Optional.empty();

@@ -4,6 +4,7 @@ import io.tidemark.raft.DamagedGroupException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.storage.DurableFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -159,7 +160,7 @@ final class GroupFiles {
 
     /** Reads a file whose bytes may be damaged, and no UTF-8 any more. */
     static String text(Path file) throws IOException {
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        return new String(DurableFiles.read(file), StandardCharsets.UTF_8);
     }
 
     boolean isDamaged(GroupId id) {
@@ -306,8 +307,8 @@ final class GroupFiles {
 
         static RaftMeta read(Path current) throws IOException {
             Properties properties = new Properties();
-            try (var in = Files.newInputStream(current.resolve(NAME))) {
-                properties.load(in);
+            try {
+                properties.load(new ByteArrayInputStream(DurableFiles.read(current.resolve(NAME))));
             } catch (IllegalArgumentException e) {
                 throw new DamagedGroupException(current + ": term and vote can't be read: " + e.getMessage());
             }

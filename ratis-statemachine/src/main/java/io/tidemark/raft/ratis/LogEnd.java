@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis;
 
+import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ final class LogEnd {
     /** @param held the last entry that the log or the store holds */
     LogEnd(Path file, long held) throws IOException {
         this.file = file;
-        noted = Files.exists(file) ? decode(Files.readAllBytes(file)) : -1;
+        noted = Files.exists(file) ? decode(DurableFiles.read(file)) : -1;
         prepare();
         isLost = held < noted;
         if (isLost) {

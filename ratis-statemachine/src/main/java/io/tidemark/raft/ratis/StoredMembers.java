@@ -2,6 +2,7 @@ package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.RaftTables;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.DurableFiles;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class StoredMembers {
             return null;
         }
         try {
-            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            LogEntryProto entry = LogEntryProto.parseFrom(DurableFiles.read(file));
             return entry.hasConfigurationEntry() ? entry : null;
         } catch (InvalidProtocolBufferException e) {
             LOG.warn("the file of a group's members is damaged file={} cause={}", file, e.getMessage());

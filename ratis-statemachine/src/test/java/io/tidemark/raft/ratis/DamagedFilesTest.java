@@ -150,6 +150,39 @@ class DamagedFilesTest {
     }
 
     @Test
+    void badSectorsInNotesDoNotKeepAMemberWithALogOut() throws IOException {
+        TestNode node = alone();
+        node.close();
+        node.store().crash();
+        for (String name : List.of("notes/" + GROUP, "port", "runs", "groups/" + GROUP + "/reached")) {
+            makeUnreadable(node.directory().resolve(name));
+        }
+
+        node.open().start(GROUP, List.of());
+
+        assertThat(put()).isGreaterThan(1);
+    }
+
+    @Test
+    void aBadSectorInTheVoteFileIsDamageThatLeavingTheGroupMends() throws IOException {
+        TestNode node = alone();
+        Await.result(node.host().stop(GROUP));
+        makeUnreadable(log(node).resolve(GroupFiles.RaftMeta.NAME));
+
+        assertThatThrownBy(() -> node.start(GROUP, List.of())).isInstanceOf(DamagedGroupException.class);
+        assertThat(node.host().damaged()).containsKey(GROUP);
+
+        Await.result(node.host().leave(GROUP));
+        assertThat(node.host().onDisk()).isEmpty();
+    }
+
+    /** A directory opens, and fails each read. */
+    private static void makeUnreadable(Path file) throws IOException {
+        Files.delete(file);
+        Files.createSymbolicLink(file, Files.createTempDirectory(file.getParent(), "unreadable"));
+    }
+
+    @Test
     void noPartOfANotePassesForTheWhole() {
         List<Peer> founders = Stream.of("a~00000001", "b~00000002")
                 .map(id -> new Peer(PeerId.parse(id), "host:1", Peer.Kind.VOTER))
