@@ -28,6 +28,7 @@ final class Network implements AutoCloseable {
         }
     }
 
+    private final int latencyMillis;
     private final Verdict verdict;
     private final Consumer<Frame> observer;
     private final List<ServerSocket> relays = new ArrayList<>();
@@ -39,7 +40,8 @@ final class Network implements AutoCloseable {
     private final Map<Long, Integer> nodesByDigest = new ConcurrentHashMap<>();
 
     /** @param observer sees each request, on the relay's threads */
-    Network(int nodes, Verdict verdict, Consumer<Frame> observer) throws IOException {
+    Network(int nodes, int latencyMillis, Verdict verdict, Consumer<Frame> observer) throws IOException {
+        this.latencyMillis = latencyMillis;
         this.verdict = verdict;
         this.observer = observer;
         for (int node = 1; node <= nodes; node++) {
@@ -105,7 +107,8 @@ final class Network implements AutoCloseable {
             dialler.close();
             return;
         }
-        RelayedConnection connection = new RelayedConnection(dialler, listener, request -> inspect(request, node));
+        RelayedConnection connection =
+                new RelayedConnection(dialler, listener, latencyMillis, request -> inspect(request, node));
         verdict.spawn("requests-to-n" + node, () -> connection.copy(Direction.REQUESTS));
         verdict.spawn("answers-of-n" + node, () -> connection.copy(Direction.ANSWERS));
     }

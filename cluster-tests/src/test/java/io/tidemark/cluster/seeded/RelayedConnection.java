@@ -22,6 +22,7 @@ final class RelayedConnection {
 
     private final Socket dialler;
     private final Socket listener;
+    private final int latencyMillis;
     private final Function<Frame, Optional<Link>> inspect;
     private final AtomicInteger openDirections = new AtomicInteger(2);
 
@@ -29,7 +30,8 @@ final class RelayedConnection {
     private volatile Link link = new Link();
 
     /** @param inspect sees each request, and returns the link if the request tells which one it is */
-    RelayedConnection(Socket dialler, Socket listener, Function<Frame, Optional<Link>> inspect) {
+    RelayedConnection(Socket dialler, Socket listener, int latencyMillis, Function<Frame, Optional<Link>> inspect) {
+        this.latencyMillis = latencyMillis;
         this.dialler = dialler;
         this.listener = listener;
         this.inspect = inspect;
@@ -58,8 +60,15 @@ final class RelayedConnection {
     private void copyFrames(Direction direction, Socket from, Socket to) throws IOException, InterruptedException {
         to.setTcpNoDelay(true);
         DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream(), BUFFER_BYTES));
+        long delayedBytes = 0;
         while (!isClosed()) {
             Frame frame = Frame.read(in);
+            delayedBytes -= frame.bytes().length;
+            if (delayedBytes < 0 && latencyMillis > 0) {
+                // All that has arrived waits together, so a frame takes between one and two times the latency.
+                delayedBytes = in.available();
+                Deadline.in(latencyMillis).await();
+            }
             Optional<Trap> trap = direction == Direction.REQUESTS ? examine(frame) : Optional.empty();
             if (trap.isPresent() && !trap.get().passesFrame()) {
                 spring(trap.get());

@@ -76,7 +76,8 @@ final class Run {
     /** Returns the number of messages that were checked. */
     private int execute(Path directory, Duration timeout) throws IOException, InterruptedException {
         RunLog log = new RunLog(directory.resolve("run.log"));
-        SeededCluster cluster = new SeededCluster(schedule.nodes(), directory, verdict, timeout);
+        SeededCluster cluster =
+                new SeededCluster(schedule.nodes(), schedule.latencyMillis(), directory, verdict, timeout);
         try {
             for (Step step : schedule.steps()) {
                 take(step, cluster);

@@ -11,9 +11,10 @@ import java.util.stream.IntStream;
 /**
  * All that a seed decides: the cluster, the weights of the activities, and rounds of steps that each end in a calm.
  *
+ * @param latencyMillis of each direction between two nodes, during the whole run
  * @param weights of the activities that this seed uses
  */
-record Schedule(int nodes, int streams, Map<Activity, Integer> weights, List<Step> steps) {
+record Schedule(int nodes, int latencyMillis, int streams, Map<Activity, Integer> weights, List<Step> steps) {
     private static final int ROUNDS = 4;
 
     /** A node has this many groups before new streams share them, on up to eight processors. */
@@ -36,7 +37,7 @@ record Schedule(int nodes, int streams, Map<Activity, Integer> weights, List<Ste
         for (int round = 0; round < ROUNDS; round++) {
             round(steps, dice, weights);
         }
-        return new Schedule(nodes, own + sharing, weights, steps.list());
+        return new Schedule(nodes, dice.chance(25) ? 50 : 0, own + sharing, weights, steps.list());
     }
 
     private static Map<Activity, Integer> weights(Dice dice, int nodes, Set<Activity> only) {
@@ -90,6 +91,7 @@ record Schedule(int nodes, int streams, Map<Activity, Integer> weights, List<Ste
 
     @Override
     public String toString() {
-        return nodes + " nodes, " + streams + " streams, " + weights;
+        return nodes + " nodes" + (latencyMillis > 0 ? " " + latencyMillis + " ms apart, " : ", ") + streams
+                + " streams, " + weights;
     }
 }

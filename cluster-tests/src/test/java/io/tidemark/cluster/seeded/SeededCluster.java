@@ -37,11 +37,11 @@ final class SeededCluster {
     private volatile boolean isClosed;
 
     /** @param timeout for each stage of a recovery */
-    SeededCluster(int size, Path directory, Verdict verdict, Duration timeout) throws IOException {
+    SeededCluster(int size, int latencyMillis, Path directory, Verdict verdict, Duration timeout) throws IOException {
         this.verdict = verdict;
         workMillis = timeout.toMillis() / WORK_SHARE;
         raft = new RaftMonitor(verdict);
-        network = new Network(size, verdict, raft::observe);
+        network = new Network(size, latencyMillis, verdict, raft::observe);
         for (int number = 1; number <= size; number++) {
             nodes.add(new SeededNode(number, directory, network, verdict));
         }
