@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.raft.Peer;
+import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.raft.ratis.transport.Introductions;
 import java.io.IOException;
@@ -107,11 +108,13 @@ class ElectionTest {
     /** The candidate's own disk says nothing of that, and the vote takes longer than a connection may be silent. */
     @Test
     void aVoterWithAVerySlowDiskIsWaitedFor() {
-        PatchedDivision voter = division(followers.get(1));
-        Await.until(() -> ElectionTimer.stop(voter), group::states);
-        followers.get(1).disk = slow(2200);
-
+        TestNode voter = followers.get(1);
+        Await.result(voter.host().stop(ID));
+        group.put(); // The voter lacks this entry, so it can't be elected itself.
         leader.close();
+
+        voter.disk = slow(2200);
+        voter.start(ID, List.of());
 
         Await.until(() -> followers.get(0).leads(ID), group::states);
     }
@@ -131,6 +134,29 @@ class ElectionTest {
 
         assertThatThrownBy(() -> Await.result(leader.host().changeMembers(ID, group.peers, alone)))
                 .hasMessageContaining("one voter changes at a time");
+    }
+
+    /** Ratis makes an appender for each member of the joint configuration, and then goes by the new one alone. */
+    @Test
+    void aMemberWhoseRemovalTheNextLeaderCompletedCanBeAddedAgain() {
+        TestNode staying = followers.get(0);
+        Await.result(staying.host().stop(ID));
+        TestNode first = group.leader();
+        TestNode leaving = first == leader ? followers.get(1) : leader;
+        List<Peer> two = List.of(first.peer(), staying.peer());
+        CompletableFuture<Void> removal = first.host().changeMembers(ID, group.peers, two);
+        assertThatThrownBy(() -> Await.result(removal))
+                .as("without a majority")
+                .isInstanceOf(UnavailableException.class);
+        Await.result(leaving.host().leave(ID));
+        staying.start(ID, List.of());
+        long count = group.put();
+
+        leaving.start(ID, List.of());
+        assertThat(group.leader().group(ID).status().members()).hasSize(2);
+        Await.available(() -> Await.result(group.leader().host().changeMembers(ID, two, group.peers)), group::states);
+
+        Await.until(() -> leaving.count(ID) >= count, group::states);
     }
 
     /** The copy may have voted for a later leader, which the third member follows. */

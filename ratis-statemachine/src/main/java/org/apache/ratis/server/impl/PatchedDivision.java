@@ -251,6 +251,19 @@ public final class PatchedDivision extends RaftServerImpl {
                             .build());
         }
         super.changeToLeader();
+        removeAppendersOfFormerMembers();
+    }
+
+    /**
+     * A new leader completes a removal with its first entry, and keeps the appender of that member. Adding the member again
+     * would fail, and so would each change after it.
+     */
+    private void removeAppendersOfFormerMembers() {
+        LeaderStateImpl leader = getRole().getLeaderStateNonNull();
+        leader.getLogAppenders()
+                .filter(appender -> !getRaftConf()
+                        .containsInConf(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
+                .forEach(leader::restart); // Ratis makes no new appender for a stranger.
     }
 
     /** Ratis' timeouts are fixed, and elect nobody if an election takes longer. The heartbeat interval stays fixed. */
