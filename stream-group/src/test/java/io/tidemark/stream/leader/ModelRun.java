@@ -187,10 +187,24 @@ final class ModelRun {
         }
     }
 
-    /** What consumers without acks have got is in the log once a second; before that they'd get it again. */
+    /**
+     * What consumers without acks have got is in the log once a second; before that they'd get it again. They may get more
+     * during that second, such as the marker of a message that expires.
+     */
     private void recordPositions() {
-        stream.pass(SECOND);
-        model.advance(stream.nowNanos);
+        List<Long> before;
+        do {
+            before = positionsWithoutAcks();
+            stream.pass(SECOND);
+            model.advance(stream.nowNanos);
+        } while (!before.equals(positionsWithoutAcks()));
+    }
+
+    private List<Long> positionsWithoutAcks() {
+        return model.consumers.values().stream()
+                .filter(consumer -> consumer.config.ackPolicy() == ConsumerConfig.AckPolicy.NONE)
+                .map(consumer -> consumer.deliveredStream)
+                .toList();
     }
 
     void pull(String name, PullSpec spec) {

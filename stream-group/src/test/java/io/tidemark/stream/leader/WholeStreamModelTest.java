@@ -35,7 +35,7 @@ final class WholeStreamModelTest {
 
     /** The seeds here have each found a fault. */
     @ParameterizedTest
-    @ValueSource(longs = {3170, 4055, 4144, 4364, 4455, 4457})
+    @ValueSource(longs = {3170, 4055, 4144, 4364, 4455, 4457, 40_848})
     void passes(long seed) {
         List<ModelStep> steps = steps(seed);
         if (failure(seed, steps) != null) {
