@@ -140,8 +140,13 @@ final class Recovery {
                 .findFirst();
     }
 
+    /** An older copy has no vote before it has caught up. */
     private boolean hasSettledMajority(Wanted group) {
-        return 2 * members(group).size() > group.peers().size()
+        long voters = members(group).stream()
+                .flatMap(node -> node.host().stream())
+                .filter(host -> !host.isOlderCopy() || host.hasCaughtUp(group.id()))
+                .count();
+        return 2 * voters > group.peers().size()
                 && workload.image().streams().in(group.id()).stream()
                         .allMatch(stream -> stream.replicas().healing().isEmpty());
     }
