@@ -48,7 +48,8 @@ final class StreamMembers {
 
     /** A leader that is to leave the group is taken out by its successor. */
     private static Optional<Step> handOver(Situation now, StreamAssignment stream, List<Peer> current) {
-        if (stream.replicas().healing().get(now.self()) != Healing.RETIRING) {
+        Healing phase = stream.replicas().healing().get(now.self());
+        if (phase != Healing.RETIRING && phase != Healing.REMOVING) {
             return Optional.empty();
         }
         return current.stream()
@@ -64,10 +65,17 @@ final class StreamMembers {
         List<PeerId> wanted = stream.replicas().members();
         List<PeerId> members = current.stream().map(Peer::id).toList();
         Predicate<PeerId> isRetiring = id -> stream.replicas().healing().get(id) == Healing.RETIRING;
+        // A member that runs may be needed while another one is down: then its successor comes first, or it stays for
+        // now.
+        List<PeerId> running =
+                members.stream().filter(id -> runs(now, stream, id)).toList();
+        boolean hasSpare = 2 * (running.size() - 1) > members.size() - 1;
+        Predicate<PeerId> mayLeave = id -> !id.equals(now.self()) && (hasSpare || !running.contains(id));
         // A lost or damaged copy first: it counts against the majority, and one that can't be filled must not hold it
         // up.
         Optional<PeerId> leaving = members.stream()
                 .filter(id -> !wanted.contains(id) && !isRetiring.test(id))
+                .filter(mayLeave)
                 .findFirst();
         // A sound copy goes after its successor has come: never fewer copies than before, and no rest at an even
         // number.
@@ -75,7 +83,7 @@ final class StreamMembers {
         if (leaving.isEmpty() && (hasOneMore || members.containsAll(wanted))) {
             // One that is away, or was another store of its node, first: the others could be no majority with it.
             leaving = members.stream()
-                    .filter(id -> isRetiring.test(id) && !id.equals(now.self()))
+                    .filter(isRetiring.and(mayLeave))
                     .min(Comparator.comparing(
                             id -> now.live().contains(id.node()) && now.image().isMember(id)));
         }
@@ -88,6 +96,14 @@ final class StreamMembers {
                         .findFirst()
                         .ifPresent(next::add));
         return next.equals(current) ? Optional.empty() : Optional.of(next);
+    }
+
+    /** A node that was removed from the cluster may still run its replicas; a damaged copy or a former store doesn't. */
+    private static boolean runs(Situation now, StreamAssignment stream, PeerId id) {
+        boolean isSound =
+                now.image().isMember(id) && stream.replicas().healing().get(id) != Healing.REMOVING;
+        return now.live().contains(id.node())
+                && (isSound || !now.image().nodes().containsKey(id.node()));
     }
 
     private static Optional<Peer> peer(Situation now, PeerId id) {

@@ -392,6 +392,34 @@ class GroupPlanTest {
     }
 
     @Test
+    void aRemovedNodeThatRunsStaysInTheGroupWhileAnotherOneIsDown() {
+        here.leads("n1", "n2", "n3");
+        here.image = image(with(THREE.replicas().with(peer("n3"), Healing.REMOVING, 8)), node("n1"), node("n2"));
+
+        here.live = Set.of("n1", "n3");
+        assertThat(here.steps()).isEmpty();
+        here.live = Set.of("n1", "n2", "n3");
+        assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"))));
+    }
+
+    @Test
+    void aStreamDoesNotShrinkToMembersThatAreNoMajority() {
+        here.leads("n1", "n2", "n3");
+        here.live = Set.of("n1", "n3");
+        here.image = image(with(THREE.replicas().moved(List.of(peer("n1"), peer("n2")), 8)));
+
+        assertThat(here.steps()).isEmpty();
+    }
+
+    @Test
+    void aStreamsLeaderThatWasRemovedHandsOverInsteadOfRemovingItself() {
+        here.leads("n1", "n2", "n3");
+        here.image = image(with(THREE.replicas().with(peer("n1"), Healing.REMOVING, 8)), node("n2"), node("n3"));
+
+        assertThat(here.steps()).containsExactly(new Step.HandOver(group(1), peer("n2")));
+    }
+
+    @Test
     void aStreamShrinksByOneAtATimeAndItsLeaderGoesLast() {
         here.leads("n1", "n2", "n3");
         here.image = image(with(THREE.replicas().moved(List.of(peer("n3")), 8)));
