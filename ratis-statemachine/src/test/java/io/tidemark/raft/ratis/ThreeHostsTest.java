@@ -303,11 +303,15 @@ class ThreeHostsTest {
 
     /** Their logs go, as far as nobody here needs them. */
     private void fillDisks() {
+        fillDisks(20);
+    }
+
+    private void fillDisks(long lastPurgedIndex) {
         open().forEach(node -> node.freeBytes = 0);
         open().forEach(node -> Await.until(() -> node.host().isDiskFull(), () -> "not full"));
         open().forEach(node -> node.host().flush());
         Path log = log(leader());
-        Await.until(() -> first(log) > 20, () -> "first index " + first(log));
+        Await.until(() -> first(log) > lastPurgedIndex, () -> "first index " + first(log));
         open().forEach(node -> node.freeBytes = Long.MAX_VALUE);
     }
 
@@ -351,6 +355,29 @@ class ThreeHostsTest {
         // The content shows a moment before the listener is told.
         Await.until(() -> away.register.replacements.get() > 0, this::states);
         awaitCount(away, put("after"));
+    }
+
+    /** Each term begins a segment, so a log often begins right after the last entry of a member that has missed an election. */
+    @Test
+    void memberWhoseSnapshotEndsWhereTheLeadersLogBeginsCatchesUp() {
+        form();
+        TestNode away = follower();
+        awaitCount(away, put("a"));
+        long last = away.group(GROUP).status().appliedIndex();
+        away.close();
+        open().forEach(node -> Await.result(node.host().stop(GROUP)));
+        open().forEach(node -> node.start(GROUP, founders));
+        for (int i = 0; i < 20; i++) { // Ratis never purges the last 16 entries.
+            put("b");
+        }
+        long count = put("c");
+        open().forEach(node -> awaitCount(node, count));
+        fillDisks(last);
+
+        away.open();
+        away.start(GROUP, founders);
+
+        awaitCount(away, count);
     }
 
     @Test

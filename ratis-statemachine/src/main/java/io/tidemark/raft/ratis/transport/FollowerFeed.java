@@ -613,7 +613,7 @@ final class FollowerFeed extends LogAppenderBase {
 
     /** The follower's snapshot has to hold all entries before this one; null if it needs none. */
     private @Nullable TermIndex firstAfterSnapshot() {
-        TermIndex first = shouldNotifyToInstallSnapshot();
+        TermIndex first = firstWithKnownPrevious();
         if (getLeaderState().isFollowerBootstrapping(getFollower())) {
             // An older snapshot might name a former member of its id, and the entries after that would make it a voter.
             return first == null ? null : later(first, getServer().getRaftConf().getLogEntryIndex() + 1);
@@ -623,6 +623,20 @@ final class FollowerFeed extends LogAppenderBase {
                 && getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
                 && !Member.machineOf(getServer()).beganEmpty();
         return mayLackSeed && heard ? later(first, 1) : first;
+    }
+
+    /**
+     * Where the log goes on for a follower that it doesn't reach; null for one that it does. Ratis names its first entry, also if
+     * the term of the one before is gone. A follower whose snapshot ends there would install nothing, and be asked for ever.
+     */
+    private @Nullable TermIndex firstWithKnownPrevious() {
+        TermIndex first = shouldNotifyToInstallSnapshot();
+        if (first == null
+                || first.getIndex() == RaftLog.LEAST_VALID_LOG_INDEX
+                || getPrevious(first.getIndex()) != null) {
+            return first;
+        }
+        return later(first, first.getIndex() + 1);
     }
 
     private TermIndex later(@Nullable TermIndex first, long index) {
