@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
 
 /** The direct memory that Ratis takes for each group's log. Builds of format 6 took next to none, and allowed more groups. */
 public final class WriteBuffers {
+    /** Up to here a start isn't slowed down by asking the JVM. */
+    private static final long ALWAYS_FITTING_BYTES = 48 << 20;
+
     private WriteBuffers() {}
 
     /**
@@ -24,7 +27,11 @@ public final class WriteBuffers {
     /** @param configuredBytes the limit on direct memory; 0 if it is the heap's size. Slow to find out */
     static void checkFit(int groups, long heapBytes, LongSupplier configuredBytes) {
         long neededBytes = (long) groups * RatisSettings.ENTRY_BYTES_MAX * 4 / 3;
-        if (neededBytes > heapBytes && neededBytes > configuredBytes.getAsLong()) {
+        if (neededBytes <= ALWAYS_FITTING_BYTES) {
+            return;
+        }
+        long configured = configuredBytes.getAsLong();
+        if (neededBytes > (configured > 0 ? configured : heapBytes)) {
             throw new IllegalStateException(
                     "this node's " + groups + " Raft groups need more direct memory than it has: start"
                             + " it with TIDEMARK_JAVA_OPTS=-XX:MaxDirectMemorySize="

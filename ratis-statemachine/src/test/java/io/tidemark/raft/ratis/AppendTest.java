@@ -289,6 +289,24 @@ class AppendTest {
         assertThat(votes(SECOND, 3, TermIndex.valueOf(1, 3))).isTrue();
     }
 
+    /** Such as an older copy of the voter that stays when a group of two shrinks. */
+    @Test
+    void aLeavingMemberDoesNotVoteForALogThatLacksACommittedEntry() throws IOException {
+        LogEntryProto two = configuration(1, 3, FIRST, FOLLOWER);
+        LogEntryProto.Builder joint = configuration(1, 5, FIRST).toBuilder();
+        joint.getConfigurationEntryBuilder()
+                .addAllOldPeers(two.getConfigurationEntry().getPeersList());
+        Await.result(send(append(FIRST, 1, 0, 2).toBuilder()
+                .addEntries(two)
+                .addEntries(entry(1, 4))
+                .addEntries(joint)
+                .setLeaderCommit(4)
+                .build()));
+
+        assertThat(votes(FIRST, 2, TermIndex.valueOf(1, 3))).isFalse();
+        assertThat(votes(FIRST, 3, TermIndex.valueOf(1, 4))).isTrue();
+    }
+
     private boolean votes(PeerId candidate, long term, TermIndex lastEntry) throws IOException {
         return ((RaftServerProtocol) division())
                 .requestVote(RequestVoteRequestProto.newBuilder()

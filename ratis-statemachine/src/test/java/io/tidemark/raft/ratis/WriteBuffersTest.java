@@ -16,4 +16,10 @@ class WriteBuffersTest {
         assertThatCode(() -> WriteBuffers.checkFit(200, HEAP, () -> 740L << 20)).doesNotThrowAnyException();
         assertThatCode(() -> WriteBuffers.checkFit(100, HEAP, () -> 0)).doesNotThrowAnyException();
     }
+
+    @Test
+    void aLimitBelowTheHeapsSizeCounts() {
+        assertThatThrownBy(() -> WriteBuffers.checkFit(100, HEAP, () -> 128L << 20))
+                .hasMessageEndingWith("-XX:MaxDirectMemorySize=540m");
+    }
 }

@@ -193,7 +193,8 @@ public final class PatchedDivision extends RaftServerImpl {
         if (known.containsInConf(getId())
                 || !known.containsInOldConf(getId())
                 || known.getOldConf().size() % 2 != 0
-                || !getRaftLog().contains(candidateLast)) {
+                || !getRaftLog().contains(candidateLast)
+                || candidateLast.getIndex() < getRaftLog().getLastCommittedIndex()) {
             return false;
         }
         long first = candidateLast.getIndex() + 1;
