@@ -293,6 +293,49 @@ class ClusterStoriesIT {
     }
 
     @Test
+    void aReplicaThatIsBeingMovedAwayIsUnhealthyWithoutALeader() throws Exception {
+        try (Connection connection = cluster.connect(cluster.node("n1"))) {
+            cluster.create(connection, config("PAIR", 2));
+            TestNode leaving = cluster.node(cluster.leader(connection, "PAIR"));
+            TestNode other = cluster.node(connection
+                    .jetStreamManagement()
+                    .getStreamInfo("PAIR")
+                    .getClusterInfo()
+                    .getReplicas()
+                    .get(0)
+                    .getName());
+            other.kill();
+            try (Connection operator = cluster.connect(leaving)) {
+                cluster.until("the move has begun", () -> removesPeer(operator, "PAIR", leaving));
+
+                cluster.until(
+                        "the replica says that it has no leader",
+                        () -> cluster.monitor(leaving, "/healthz?account=%24G&stream=PAIR")
+                                .path("error")
+                                .asText()
+                                .contains("no leader"));
+                assertThat(cluster.isHealthy(leaving)).isFalse();
+            } finally {
+                other.start();
+                cluster.nodes().forEach(cluster::awaitHealthy);
+            }
+        }
+    }
+
+    private static boolean removesPeer(Connection connection, String stream, TestNode peer) {
+        Message answer = connection
+                .requestWithTimeout(
+                        "$JS.API.STREAM.PEER.REMOVE." + stream,
+                        ("{\"peer\":\"" + peer.name() + "\"}").getBytes(StandardCharsets.UTF_8),
+                        Duration.ofSeconds(5))
+                .exceptionally(unanswered -> null)
+                .join();
+        return answer != null
+                && new String(answer.getData(), StandardCharsets.UTF_8)
+                        .matches(".*(\"success\":true|\"err_code\":10040).*");
+    }
+
+    @Test
     void aConsumerThatWasCreatedIsThereWhateverLeaderDies() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             cluster.create(connection, config("LED", 3));

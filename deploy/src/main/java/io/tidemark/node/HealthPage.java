@@ -163,7 +163,11 @@ final class HealthPage implements Page {
         }
         PeerId self = behind.host().map(host -> host.self()).orElse(null);
         if (!stream.peers().contains(self)) {
-            return Optional.empty();
+            return behind.store()
+                    .map(StoreStack::health)
+                    .filter(health -> health.isRetiring(stream))
+                    .flatMap(health -> health.trouble(stream))
+                    .map(error -> new Ailment(503, Kind.STREAM, error));
         }
         return behind.running(stream).isEmpty()
                 ? ailment(

@@ -33,7 +33,7 @@ final class ReplicaHealth {
 
     /** What is wrong with any of the replicas; empty where nothing is. */
     Optional<String> trouble() {
-        return carried()
+        return Stream.concat(carried(), firstOfEachGroup().filter(this::isRetiring))
                 .filter(stream -> !stream.replicas().hasLostMajority() || hasFailed(stream)) // No restart helps it.
                 .flatMap(stream -> trouble(stream).stream())
                 .findFirst()
@@ -45,7 +45,7 @@ final class ReplicaHealth {
                         : Optional.empty());
     }
 
-    /** What is wrong with the replica of a stream that this node is a peer of. */
+    /** What is wrong with the replica of a stream that this node is a peer of, or {@linkplain #isRetiring still votes in}. */
     Optional<String> trouble(StreamAssignment stream) {
         Optional<String> trouble;
         if (hasFailed(stream)) {
@@ -53,7 +53,9 @@ final class ReplicaHealth {
         } else if (isBehind(stream)) {
             trouble = Optional.of("hasn't caught up with a leader yet");
         } else {
-            trouble = stream.replicas().isHealing(host.self()) ? Optional.empty() : host.trouble(stream.group());
+            trouble = stream.replicas().isHealing(host.self()) && !isRetiring(stream)
+                    ? Optional.empty()
+                    : host.trouble(stream.group());
         }
         return trouble.map(cause -> "JetStream stream '" + stream.account() + " > "
                 + stream.config().name() + "' is not current: its replica here " + cause);
@@ -84,10 +86,12 @@ final class ReplicaHealth {
     }
 
     /** A replica that is being moved away still votes. */
+    boolean isRetiring(StreamAssignment stream) {
+        return stream.replicas().healing().get(host.self()) == Healing.RETIRING;
+    }
+
     private boolean isLeavingBehind(StreamAssignment stream) {
-        return stream.replicas().healing().get(host.self()) == Healing.RETIRING
-                && !host.hasCaughtUp(stream.group())
-                && !isDamaged(stream);
+        return isRetiring(stream) && !host.hasCaughtUp(stream.group()) && !isDamaged(stream);
     }
 
     private boolean isDamaged(StreamAssignment stream) {
