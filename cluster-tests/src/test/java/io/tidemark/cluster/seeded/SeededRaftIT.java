@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("Ratis' injection points and the log are global")
 class SeededRaftIT {
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {109, 113, 1001})
+    @ValueSource(longs = {113, 1001, 1003})
     void theShippedRaftKeepsItsInvariants(long seed) throws IOException, InterruptedException {
         Run.Result result = Run.of(seed, Run.Settings.DEFAULT);
 
