@@ -4,11 +4,15 @@ import io.tidemark.meta.MetaImage;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.ClusterFacts;
 import io.tidemark.raft.ratis.RatisConfig;
+import io.tidemark.storage.Reads;
+import io.tidemark.stream.state.Holdings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Where and as whom this node takes part in Raft groups, and what their host is told of the cluster. */
@@ -57,6 +61,11 @@ record RaftSetup(StoreStack.Surroundings around, Supplier<MetaImage> images) imp
     @Override
     public int featureLevel() {
         return images.get().featureLevel();
+    }
+
+    @Override
+    public Map<Integer, Holding> holdings(Reads content) {
+        return Holdings.of(content);
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Holding;
+import io.tidemark.raft.ReplicatedStateMachine;
+import io.tidemark.storage.Reads;
+import java.util.Map;
 
 /** What a host is told of the cluster around its groups. Any thread. */
 public interface ClusterFacts {
@@ -26,6 +30,11 @@ public interface ClusterFacts {
     /** The cluster's feature level as far as this node knows; 0 where it doesn't. */
     default int featureLevel() {
         return 0;
+    }
+
+    /** As {@link ReplicatedStateMachine#holdings}, for a group that can't be started. */
+    default Map<Integer, Holding> holdings(Reads content) {
+        return Map.of();
     }
 
     /** A group has committed an entry that only a newer build can apply. If this returns, the group's member stops. */

@@ -406,7 +406,7 @@ public final class RatisHost implements GroupHost {
         return tasks.run(id, () -> {
             stopNow(id);
             if (healing.damaged().containsKey(id) || files.isDamaged(id)) {
-                audit.beforeEmptying(id);
+                audit.beforeEmptying(id, config.cluster()::holdings);
             }
             files.leave(id);
             store.destroy(id.toString());

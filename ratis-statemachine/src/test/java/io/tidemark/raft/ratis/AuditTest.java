@@ -303,6 +303,36 @@ class AuditTest {
         assertWhole(full);
     }
 
+    /** It can't start, so it takes part in no comparison. */
+    @Test
+    void theOnlyReplicaWithMessagesIsKeptAlthoughItIsDamaged() throws IOException {
+        form(3, 6, ONCE);
+        put(3);
+        TestNode full = others(leader()).get(0);
+        others(full).forEach(AuditTest::empty);
+        Await.result(full.host().stop(GROUP));
+        Files.writeString(full.directory().resolve("groups/" + GROUP + "/damaged"), "by hand");
+        nodes.forEach(node -> node.featureLevel = 7);
+
+        Await.until(
+                () -> refusalToLeave(full).contains("up to sequence 3, and another replica only up to 0"),
+                this::states);
+
+        assertThat(Ledger.count(content(full))).isEqualTo(3);
+        assertThat(evidence(full, "report")).contains("up to sequence 3");
+        await(others(full), node -> audit(node).status().comparedIndex() >= 0);
+        assertThat(others(full))
+                .as("without the third one's report")
+                .allMatch(node -> audit(node).status().agreement() == Agreement.UNKNOWN);
+    }
+
+    private static String refusalToLeave(TestNode node) {
+        return assertThatThrownBy(() -> Await.result(node.host().leave(GROUP)))
+                .isInstanceOf(UnavailableException.class)
+                .actual()
+                .toString();
+    }
+
     @Test
     void aReplicaThatKnowsThatItIsEmptyLetsTheOthersStandFirst() {
         form(2, 6, ONCE);

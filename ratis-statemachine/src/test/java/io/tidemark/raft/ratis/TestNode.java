@@ -4,12 +4,14 @@ import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.memory.MemoryStore;
@@ -72,6 +74,11 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
 
     PeerId id() {
         return id;
+    }
+
+    @Override
+    public Map<Integer, Holding> holdings(Reads content) {
+        return tables.contains(Ledger.INFO) ? new Ledger().holdings(content) : Map.of();
     }
 
     Path directory() {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** How much a group's content holds of each stream. It reads few rows, and doesn't expect them to fit each other. */
-final class Holdings {
+public final class Holdings {
     private Holdings() {}
 
-    static Map<Integer, Holding> of(Reads content) {
+    public static Map<Integer, Holding> of(Reads content) {
         Map<Integer, Holding> holdings = new TreeMap<>();
         for (Bytes from = StreamTables.prefix(GroupRows.STREAM + 1); from != null; ) {
             int stream;

@@ -1,6 +1,7 @@
 package io.tidemark.raft.ratis.audit;
 
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
@@ -11,6 +12,7 @@ import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.MemoryErrors;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
@@ -30,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -129,27 +132,57 @@ public final class Audit implements AutoCloseable {
 
     /**
      * Comes before a damaged replica is emptied. It may hold the only sound copy of a row, so another replica first has to read
-     * all of its own content, and repair it. Then the evidence is completed. Waits some seconds.
+     * all of its own content, and repair it. That one must not be empty where this one has stored messages: an earlier build may
+     * have left it so. Then the evidence is completed. Waits some seconds.
      *
+     * @param holdings reads what a content holds
      * @throws UnavailableException if no other replica is known to be whole yet
      */
-    public void beforeEmptying(GroupId id) throws IOException, InterruptedException {
+    public void beforeEmptying(GroupId id, Function<Reads, Map<Integer, Holding>> holdings)
+            throws IOException, InterruptedException {
         GroupStore content = store.find(id.toString()).orElse(null);
         if (content == null) {
             return;
         }
-        if (peers.understand() && !isWholeElsewhere(id)) {
-            throw new UnavailableException(
-                    UnavailableException.Reason.UNREACHABLE,
-                    "the damaged replica of group " + id + " is kept until another one has read all of its content");
-        }
         try (View view = content.view()) {
+            if (peers.understand()) {
+                checkNothingIsLost(id, readable(id, view, holdings), wholeElsewhere(id));
+            }
             evidence.keepRows(id, view);
         }
         forgetReadTicket(id);
     }
 
-    private boolean isWholeElsewhere(GroupId id) throws InterruptedException {
+    private static Map<Integer, Holding> readable(
+            GroupId id, View content, Function<Reads, Map<Integer, Holding>> holdings) {
+        try {
+            return holdings.apply(content);
+        } catch (CorruptException e) {
+            LOG.warn("a damaged replica can't tell what it holds group={} cause={}", id, e.getMessage());
+            return Map.of();
+        }
+    }
+
+    private void checkNothingIsLost(GroupId id, Map<Integer, Holding> own, AuditAnswer whole) throws IOException {
+        for (Map.Entry<Integer, Long> theirs : whole.getLastSequencesMap().entrySet()) {
+            Holding held = own.get(theirs.getKey());
+            if (held != null && held.lastSequence() > theirs.getValue()) {
+                String text = "it holds stream number %d up to sequence %d, and another replica only up to %d"
+                        .formatted(theirs.getKey(), held.lastSequence(), theirs.getValue());
+                evidence.reportOnce(id, whole.getAppliedIndex(), self + ": " + text);
+                if (theirs.getValue() == 0) {
+                    throw kept(id, ": " + text);
+                }
+            }
+        }
+    }
+
+    private static UnavailableException kept(GroupId id, String why) {
+        return new UnavailableException(
+                UnavailableException.Reason.UNREACHABLE, "the damaged replica of group " + id + " is kept" + why);
+    }
+
+    private AuditAnswer wholeElsewhere(GroupId id) throws InterruptedException {
         AuditQuestion question = AuditQuestion.newBuilder()
                 .setGroup(id.toString())
                 .setReadTicket(readTicket(id))
@@ -159,12 +192,16 @@ public final class Audit implements AutoCloseable {
         do {
             Map<PeerId, List<AuditQuestion>> questions =
                     peers.reachable().stream().collect(Collectors.toMap(peer -> peer, peer -> List.of(question)));
-            if (peers.ask(questions).values().stream().flatMap(List::stream).anyMatch(AuditAnswer::getWhole)) {
-                return true;
+            Optional<AuditAnswer> whole = peers.ask(questions).values().stream()
+                    .flatMap(List::stream)
+                    .filter(AuditAnswer::getWhole)
+                    .findFirst();
+            if (whole.isPresent()) {
+                return whole.get();
             }
             TimeUnit.MILLISECONDS.sleep(WHOLE_COPY_PAUSE_MILLIS);
         } while (System.nanoTime() - deadlineNanos < 0);
-        return false;
+        throw kept(id, " until another one has read all of its content");
     }
 
     /** One request to each other node, with the questions of all replicas. */

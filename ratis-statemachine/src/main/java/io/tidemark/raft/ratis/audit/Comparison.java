@@ -27,6 +27,7 @@ final class Comparison {
     private @Nullable Pinned waiting;
     private boolean isDigesting;
     private boolean wasUnanimous;
+    private boolean hasHeardAll;
     private boolean isClosed;
     private @Nullable Finding finding;
 
@@ -51,6 +52,7 @@ final class Comparison {
         drop();
         finding = null;
         wasUnanimous = false;
+        hasHeardAll = false;
     }
 
     synchronized void close() {
@@ -107,6 +109,11 @@ final class Comparison {
         return finding == null ? Agreement.UNKNOWN : finding.agreement();
     }
 
+    /** What an operator is told. Replicas that an earlier build has left empty agree, until the third one has reported. */
+    synchronized Agreement shown() {
+        return agreement() == Agreement.AGREED && !hasHeardAll ? Agreement.UNKNOWN : agreement();
+    }
+
     /** Takes the reports in the answers. Returns the finding if it is another kind than the one before. */
     synchronized Optional<Finding> collect(Map<PeerId, AuditAnswer> answers, Set<PeerId> voters) {
         if (!reports.containsKey(self) || !voters.contains(self)) {
@@ -137,6 +144,7 @@ final class Comparison {
             return Optional.empty();
         }
         wasUnanimous = !now.isTrouble() && (wasUnanimous || (isComplete && !verdict.differ()));
+        hasHeardAll |= isComplete;
         finding = new Finding(index, now, verdict, counted);
         return now == before ? Optional.empty() : Optional.of(finding);
     }

@@ -57,6 +57,15 @@ final class Evidence {
         return place;
     }
 
+    /** For a replica that has stopped without a comparison; nothing if a report is waiting for its rows. */
+    void reportOnce(GroupId group, long index, String text) throws IOException {
+        if (latest(group)
+                .filter(place -> Files.notExists(place.resolve("rows")))
+                .isEmpty()) {
+            report(group, index, text);
+        }
+    }
+
     /** One line that says how the reports differ. */
     static String describe(Map<PeerId, ContentReport> reports) {
         TreeSet<String> tables = new TreeSet<>();

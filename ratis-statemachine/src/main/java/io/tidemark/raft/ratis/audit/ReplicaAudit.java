@@ -115,7 +115,7 @@ public final class ReplicaAudit {
                 checksumsCompared.get(),
                 checksumsDiffered.get(),
                 finding.map(Finding::index).orElse(-1L),
-                finding.map(Finding::agreement).orElse(Agreement.UNKNOWN),
+                comparison.shown(),
                 scrub.passes(),
                 scrub.readBytes(),
                 scrub.repairedRows(),
@@ -184,6 +184,15 @@ public final class ReplicaAudit {
         if (question.hasReadTicket() && isRunning && !hasLost() && voters().contains(audit.self())) {
             answer.setWhole(scrub.isWhole(question.getReadTicket()));
             audit.scrubSoon();
+        }
+        if (answer.getWhole()) {
+            try (View content = replica.store().view()) {
+                replica.holdings(content)
+                        .forEach((number, held) -> answer.putLastSequences(number, held.lastSequence()));
+            } catch (CorruptException e) {
+                suspect(e);
+                answer.setWhole(false);
+            }
         }
         return answer;
     }
