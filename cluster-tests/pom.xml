@@ -146,7 +146,13 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The simulations compute for minutes, so the optimizing compiler pays here. -->
+          <argLine>-XX:+UseParallelGC -Xms512m</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- For whole nodes in the tests' JVM; the program "seeds" sets the same. -->
