@@ -140,15 +140,23 @@ final class Recovery {
                 .findFirst();
     }
 
-    /** An older copy has no vote before it has caught up. */
+    /** An older copy has no vote before it has caught up, and a wiped node none before the group has taken it in. */
     private boolean hasSettledMajority(Wanted group) {
         long voters = members(group).stream()
                 .flatMap(node -> node.host().stream())
                 .filter(host -> !host.isOlderCopy() || host.hasCaughtUp(group.id()))
+                .filter(host -> isKnownToAll(host.self(), group))
                 .count();
         return 2 * voters > group.peers().size()
                 && workload.image().streams().in(group.id()).stream()
                         .allMatch(stream -> stream.replicas().healing().isEmpty());
+    }
+
+    private boolean isKnownToAll(PeerId peer, Wanted group) {
+        return members(group).stream()
+                .flatMap(node -> status(node, group.id()).stream())
+                .allMatch(status -> status.members().stream()
+                        .anyMatch(member -> member.peer().id().equals(peer)));
     }
 
     private Optional<String> leaderless(Wanted group) {
