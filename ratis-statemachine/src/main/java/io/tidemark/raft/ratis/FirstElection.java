@@ -80,7 +80,7 @@ final class FirstElection {
             if (calls.lacksLeader(id)) {
                 calls.stand(id);
             }
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) { // The latter if the log was closed meanwhile.
             LOG.debug("no early election group={} cause={}", id, e.toString());
         }
     }
