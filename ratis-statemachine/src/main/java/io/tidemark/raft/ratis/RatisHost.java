@@ -246,6 +246,10 @@ public final class RatisHost implements GroupHost {
         return audit;
     }
 
+    GroupTasks tasks() {
+        return tasks;
+    }
+
     <C extends Command, R, E> ReplicaAudit audit(RatisGroup<C, R, E> group, GroupSpec<C, R, E> spec) {
         return audit.add(new AuditedGroup<>(group, spec, this, tasks, files.log(spec.id())));
     }

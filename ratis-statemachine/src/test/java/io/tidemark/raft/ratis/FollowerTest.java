@@ -15,6 +15,7 @@ import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -24,7 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -178,6 +181,36 @@ class FollowerTest {
         node.register.gate.countDown();
 
         Await.until(() -> !closer.isAlive(), () -> "it still waits for the thread that applies");
+    }
+
+    @Test
+    void aMemberWhoseApplyHasFailedClosesAlthoughAnotherThreadClosesItToo() throws Exception {
+        Field firstLockOfAClose = PatchedDivision.class.getSuperclass().getDeclaredField("jmxAdapter");
+        firstLockOfAClose.setAccessible(true);
+        node.register.gate = new CountDownLatch(1);
+        ask(RawFrame.APPEND, committedEntry(0, "poison"));
+        Thread updater = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals(division.getMemberId() + "-StateMachineUpdater"))
+                .findFirst()
+                .orElseThrow();
+        Await.until(() -> Arrays.toString(updater.getStackTrace()).contains("Register.apply"), updater::getState);
+        CountDownLatch hostMayClose = new CountDownLatch(1);
+        CountDownLatch hostWaits = new CountDownLatch(1);
+        CompletableFuture<Boolean> held = node.host().tasks().run(GROUP, () -> {
+            hostWaits.countDown();
+            return hostMayClose.await(1, TimeUnit.MINUTES);
+        });
+        hostWaits.await();
+
+        synchronized (firstLockOfAClose.get(division)) {
+            node.register.gate.countDown();
+            Await.until(() -> Arrays.toString(updater.getStackTrace()).contains(".unregister"), updater::getState);
+            division.close();
+        }
+        hostMayClose.countDown();
+
+        assertThat(Await.result(held)).isTrue();
+        Await.until(() -> !updater.isAlive(), () -> "the thread that applies waits for itself");
     }
 
     @Test

@@ -280,12 +280,17 @@ public final class PatchedDivision extends RaftServerImpl {
         return super.getMaxTimeoutMs() + (int) electionMillis.getAsLong();
     }
 
-    /** An updater that fails while another thread closes the division would spin, and that thread wait for it, for ever. */
+    /**
+     * An updater that fails while another thread closes the division would spin, and that thread wait for it, for ever. Only the
+     * updater's own thread may stop it: if it is the one that closes, it would find itself stopped and join itself.
+     */
     @Override
     public void close() {
         super.close();
         StateMachineUpdater started = updater;
-        if (started != null && value(UPDATER_STATE, started) == StateMachineUpdater.State.EXCEPTION) {
+        if (started != null
+                && Thread.currentThread().getName().equals(started.toString())
+                && value(UPDATER_STATE, started) == StateMachineUpdater.State.EXCEPTION) {
             set(UPDATER_STATE, started, StateMachineUpdater.State.STOP);
         }
     }
