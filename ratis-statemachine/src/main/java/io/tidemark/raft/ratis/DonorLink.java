@@ -58,6 +58,8 @@ final class DonorLink implements AutoCloseable {
     /** Of the donor's tables, by name. */
     private Map<String, Integer> versions = Map.of();
 
+    private List<Integer> emptyStreams = List.of();
+
     /** @param isWanted asked before each question: there is no answer any more once it says no */
     DonorLink(RangeTransfer transfer, PeerId donor, GroupId group, BooleanSupplier isWanted) {
         this.transfer = transfer;
@@ -86,7 +88,13 @@ final class DonorLink implements AutoCloseable {
             throw new IllegalStateException("the donor, of format " + reply.getFormat() + ", doesn't name its tables");
         }
         versions = reply.getTablesMap();
+        emptyStreams = reply.getEmptyStreamsList();
         return reply.getIndex();
+    }
+
+    /** The numbers of the streams that have never stored a message on the donor. */
+    List<Integer> emptyStreams() {
+        return emptyStreams;
     }
 
     /** Throws {@link NewerFormatException} unless these tables can take all rows of the donor's. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.ratis.audit.RowDigest;
 import io.tidemark.raft.ratis.proto.AuditAnswers;
@@ -17,6 +18,7 @@ import io.tidemark.raft.ratis.proto.RangeRows;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.StoreFormat;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
@@ -83,6 +85,7 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
 
     private final Function<GroupId, @Nullable View> views;
     private final Function<List<AuditQuestion>, AuditAnswers> audit;
+    private final Function<Reads, Map<Integer, Holding>> holdings;
     private final List<Table> tables;
     private final Executor slow;
     private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
@@ -90,14 +93,17 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
     /**
      * @param views what this node holds of a group; null where that can't be trusted, or is nothing
      * @param audit answers the requests that aren't part of a transfer
+     * @param holdings reads what a content holds
      */
     RangeDonor(
             Function<GroupId, @Nullable View> views,
             Function<List<AuditQuestion>, AuditAnswers> audit,
+            Function<Reads, Map<Integer, Holding>> holdings,
             List<Table> tables,
             Executor slow) {
         this.audit = audit;
         this.views = views;
+        this.holdings = holdings;
         this.tables = tables;
         this.slow = slow;
     }
@@ -171,9 +177,10 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
             if (transfer.index < request.getMinIndex()) {
                 return refused("doesn't hold entries up to " + request.getMinIndex());
             }
+            RangeReply begun = begun(transfer);
             transfers.put(request.getTransfer(), transfer);
             isTaken = true;
-            return begun(transfer);
+            return begun;
         } finally {
             if (!isTaken) {
                 view.close();
@@ -186,6 +193,10 @@ final class RangeDonor implements RangeTransfer.Donor, AutoCloseable {
                 .setFormat(StoreFormat.CURRENT)
                 .putAllTables(tables.stream().collect(Collectors.toMap(Table::name, Table::version)))
                 .setIndex(transfer.index)
+                .addAllEmptyStreams(holdings.apply(transfer.view).entrySet().stream()
+                        .filter(stream -> stream.getValue().lastSequence() == 0)
+                        .map(Map.Entry::getKey)
+                        .toList())
                 .build();
     }
 

@@ -1,22 +1,26 @@
 package io.tidemark.raft.ratis;
 
+import io.tidemark.raft.Holding;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RangeTransfer;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.CorruptException;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,7 @@ final class RangeFetch {
             PeerId self,
             Store store,
             List<Table> tables,
+            Function<Reads, Map<Integer, Holding>> holdings,
             Supplier<RangeTransfer> transfer,
             Executor slow,
             GroupTasks tasks) {}
@@ -194,6 +199,7 @@ final class RangeFetch {
                 if (index < group.machine().applied().index()) {
                     throw new UnavailableException(Reason.NOT_HOSTED, "holds entries up to " + index + " only");
                 }
+                checkNothingIsLost(link);
                 // What was committed before the member went away may still be applied while the rest is compared.
                 while (!fetch(link, donor)) {
                     LOG.info("more was applied during the transfer, once more group={}", group.id());
@@ -207,6 +213,25 @@ final class RangeFetch {
             }
         }
         return !isWanted();
+    }
+
+    /** An earlier build may have left the other replicas of a stream empty: then this one has the only copy. */
+    private void checkNothingIsLost(DonorLink link) {
+
+        try (View view = group.store().view()) {
+            Map<Integer, Holding> own = around.holdings().apply(view);
+            for (int stream : link.emptyStreams()) {
+                Holding held = own.get(stream);
+                if (held != null && held.lastSequence() > 0) {
+                    throw new UnavailableException(
+                            Reason.NOT_HOSTED,
+                            "this replica is kept: it holds stream number %d up to sequence %d, and the donor holds nothing of it"
+                                    .formatted(stream, held.lastSequence()));
+                }
+            }
+        } catch (CorruptException e) {
+            LOG.warn("a damaged replica can't tell what it holds group={} cause={}", group.id(), e.getMessage());
+        }
     }
 
     private List<PeerId> donors(RangeTransfer transfer) {

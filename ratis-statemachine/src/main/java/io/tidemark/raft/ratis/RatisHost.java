@@ -140,8 +140,9 @@ public final class RatisHost implements GroupHost {
                 config.directory().resolve("evidence"),
                 transfer,
                 config.cluster()::featureLevel);
-        donor = new RangeDonor(this::view, audit::answer, tables, slow);
-        fetching = new RangeFetch.Surroundings(config.self(), store, tables, transfer, slow, tasks);
+        donor = new RangeDonor(this::view, audit::answer, config.cluster()::holdings, tables, slow);
+        fetching = new RangeFetch.Surroundings(
+                config.self(), store, tables, config.cluster()::holdings, transfer, slow, tasks);
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
         runs = new Runs(config.directory(), config.self(), config.cluster()::clusterId, slow);

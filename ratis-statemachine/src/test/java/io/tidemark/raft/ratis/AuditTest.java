@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -445,6 +446,34 @@ class AuditTest {
         refill(failing);
 
         assertWhole(failing);
+    }
+
+    @Test
+    void aScrubThatFindsNothingDoesNotClearTheDamageThatHasStoppedAReplica() {
+        form(3, 7, new Schedule(POLL.multipliedBy(5), NEVER, Duration.ofMillis(1), NEVER));
+        put(2);
+        TestNode failing = others(leader()).get(0);
+        await(List.of(failing), node -> audit(node).suspect(new CorruptException("a false alarm")));
+
+        ledger(failing).reading = message -> {
+            throw new CorruptException("a row is missing");
+        };
+        put(1);
+
+        assertThat(failing.host().damaged().get(GROUP)).contains("its content can't be read");
+    }
+
+    @Test
+    void theOnlyReplicaWithMessagesInstallsNoSnapshotOfAnEmptyOne() {
+        form(3, 6, ON_DEMAND);
+        put(3);
+        TestNode full = others(leader()).get(0);
+        others(full).forEach(AuditTest::empty);
+
+        CompletableFuture<?> installed = ((RatisGroup<?, ?, ?>) full.group(GROUP)).install(TermIndex.valueOf(1, 1));
+
+        Await.never(POLL.multipliedBy(50), installed::isDone, this::states);
+        assertWhole(full);
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -46,6 +47,7 @@ class RangeMirrorTest {
     private final RangeDonor donor = new RangeDonor(
             id -> theirs.find(id.toString()).map(GroupStore::view).orElse(null),
             questions -> AuditAnswers.getDefaultInstance(),
+            content -> Map.of(),
             TABLES,
             Runnable::run);
 

@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis.audit;
 
+import io.tidemark.raft.Leadership;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Cursor;
@@ -151,7 +152,7 @@ final class Scrub {
                     replica.name(),
                     current.repairedRows);
         }
-        end(current);
+        end(current, replica.leadership().role() == Leadership.Role.DOWN);
         return 0;
     }
 
@@ -259,7 +260,7 @@ final class Scrub {
         }
     }
 
-    private synchronized void end(Pass current) {
+    private synchronized void end(Pass current, boolean isDown) {
         long nowNanos = System.nanoTime();
         // A view from before a repair still shows the damage. Without a repair, the reader has met what a scrub can't
         // see.
@@ -269,7 +270,9 @@ final class Scrub {
         if (current.suspicion != null && !isExplained) {
             found(current, current.suspicion);
         }
-        if (!current.hasFoundDamage) {
+        // What has stopped the replica may be damage that no scrub sees: it counts until a repair, or until the replica
+        // runs.
+        if (!current.hasFoundDamage && (damage.isEmpty() || isExplained || !isDown)) {
             damage = "";
             lastCleanPass = current.number;
         }
