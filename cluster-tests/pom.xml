@@ -11,6 +11,10 @@
   <artifactId>cluster-tests</artifactId>
   <description>Whatever needs more than one module, or more than one node.</description>
 
+  <properties>
+    <tests.excluded>slow</tests.excluded>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>
@@ -157,8 +161,23 @@
         <configuration>
           <!-- For whole nodes in the tests' JVM; the program "seeds" sets the same. -->
           <argLine>-Xmx2g -Xmn256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</argLine>
+          <excludedGroups>${tests.excluded}</excludedGroups>
         </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow-tests</id>
+      <activation>
+        <property>
+          <name>env.TIDEMARK_SLOW_TESTS</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.excluded>none</tests.excluded>
+      </properties>
+    </profile>
+  </profiles>
 </project>

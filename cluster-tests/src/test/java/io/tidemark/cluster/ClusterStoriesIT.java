@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What only shows between nodes. One cluster for all, so each test names its own streams. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
+@Tag("slow")
 class ClusterStoriesIT {
     @TempDir
     static Path directory;

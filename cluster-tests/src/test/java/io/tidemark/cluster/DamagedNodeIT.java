@@ -7,11 +7,13 @@ import io.nats.client.api.StreamConfiguration;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage to what all of a node's streams stand on heals from the other nodes, without an operator. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
+@Tag("slow")
 class DamagedNodeIT {
     private static final int MESSAGES = 30;
 

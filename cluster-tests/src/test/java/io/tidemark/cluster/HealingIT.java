@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Lost and damaged copies on real Raft, without gateways: what heals, and what must stay down. The streams' groups carry
  * numbers: each write is the next one, and what a copy holds is the highest.
  */
+@Tag("slow")
 class HealingIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -28,11 +28,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What three nodes promise when some of them die, or lose what they have. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
+@Tag("slow")
 class NodeLossIT {
     private static final String STREAM = "S";
 

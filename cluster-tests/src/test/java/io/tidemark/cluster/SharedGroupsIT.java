@@ -12,11 +12,13 @@ import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More streams than a node is given Raft groups, as clients see them. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
+@Tag("slow")
 class SharedGroupsIT {
     private static final int STREAMS = 24;
     private static final int MESSAGES = 5;

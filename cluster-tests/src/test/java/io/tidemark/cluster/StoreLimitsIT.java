@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * to the same requests.
  */
 @SuppressWarnings("try") // A connection's close may be interrupted.
+@Tag("slow")
 class StoreLimitsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LIMITS = "max_memory_store: 1MB, max_file_store: 1MB";
