@@ -3,6 +3,7 @@ package io.tidemark.gateway;
 import io.tidemark.gateway.GatewayConfig.Entrance;
 import io.tidemark.gateway.access.Account;
 import io.tidemark.gateway.access.TokenRequests;
+import io.tidemark.gateway.access.TokenUpdates;
 import io.tidemark.gateway.api.ApiRouter;
 import io.tidemark.gateway.door.ClosedDoorException;
 import io.tidemark.gateway.door.Door;
@@ -152,12 +153,17 @@ public final class Gateway implements AutoCloseable {
 
     /** From here on the system account may ask for accounts' tokens and change them. */
     public void serve(String systemAccount, TokenRequests requests) {
-        new TokenService(systemAccount, requests, router, outbox, false).start();
+        new TokenService(systemAccount, router, outbox).serve(requests, false);
+    }
+
+    /** From here on the system account may push accounts' tokens to a resolver without a directory. */
+    public void serve(String systemAccount, TokenUpdates updates) {
+        new TokenService(systemAccount, router, outbox).answer(TokenUpdates.SUBJECTS, updates::answer);
     }
 
     /** From here on the tokens of a cache follow the changes that the system account makes. */
     public void serveCache(String systemAccount, TokenRequests requests) {
-        new TokenService(systemAccount, requests, router, outbox, true).start();
+        new TokenService(systemAccount, router, outbox).serve(requests, true);
     }
 
     /**

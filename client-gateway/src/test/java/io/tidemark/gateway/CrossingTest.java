@@ -67,6 +67,33 @@ class CrossingTest {
     }
 
     @Test
+    void onlyTheAccountThatWasAskedAnswersAndOnlyInTime() throws IOException {
+        ways(
+                new Way("B", "ask", new Crossing("A", Crossing.mapper("ask", "ask"), ONE)),
+                new Way(
+                        "B",
+                        "hurry",
+                        new Crossing("A", Crossing.mapper("hurry", "hurry"), new Answers(false, Duration.ZERO))),
+                new Way("A", "other", new Crossing("B", Crossing.mapper("other", "other"), ONE)));
+        a.send("SUB * 1\r\n");
+        a.barrier();
+        b.send("SUB inbox 1\r\nPUB ask inbox 0\r\n\r\nPUB hurry inbox 0\r\n\r\n");
+        b.barrier();
+        List<String> replies = a.barrier()
+                .lines()
+                .filter(line -> line.startsWith("HMSG"))
+                .map(line -> line.split(" ", -1)[3])
+                .toList();
+
+        b.send("PUB " + replies.get(0) + " 5\r\nthird\r\n");
+        assertThat(b.barrier()).isEmpty();
+        a.send("PUB " + replies.get(1) + " 4\r\nlate\r\nPUB " + replies.get(0) + " 5\r\nright\r\n");
+        a.barrier();
+
+        assertThat(b.barrier()).isEqualTo("MSG inbox 1 5\r\nright\r\n");
+    }
+
+    @Test
     void aRequestCrossesAndItsAnswerComesBack() throws IOException {
         ways(new Way("B", "ask.*", new Crossing("A", Crossing.mapper("ask.*", "time.*"), ONE)));
         a.send("SUB time.* workers 1\r\n");

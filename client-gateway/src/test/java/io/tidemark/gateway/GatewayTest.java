@@ -256,8 +256,52 @@ class GatewayTest {
         assertThat(one.barrier()).isEmpty();
     }
 
+    @Test
+    void aClientWithoutConnectCountsAgainstItsAccount() throws IOException {
+        gateway.restart(limitedTo(1));
+        gateway.client();
+
+        assertThat(closing("SUB a 1\r\n")).isEqualTo("-ERR 'maximum account active connections exceeded'\r\n");
+    }
+
+    @Test
+    void aClientIsToldItsPayloadLimitAndClosedIfItHasMoreSubscriptionsThanANewLimitAllows() throws IOException {
+        gateway.restart(limitedTo(new ClientLimits(-1, -1, -1, 100)));
+        RawClient client = gateway.stranger();
+        client.send("CONNECT {\"verbose\":false,\"protocol\":1}\r\nSUB a 1\r\nSUB b 2\r\n");
+        client.barrier();
+        assertThat(client.line()).contains("\"max_payload\":100,");
+
+        gateway.get()
+                .reload(
+                        GatewayMain.config(-1, limitedTo(new ClientLimits(-1, -1, 1, 100)))
+                                .settings(),
+                        List.of());
+
+        assertThat(client.rest()).endsWith("-ERR 'maximum subscriptions exceeded'\r\n");
+    }
+
+    @Test
+    void aDeniedSubjectIsNotSeenInAConsumersMessage() throws IOException {
+        User user = new User("a", "A", SubjectRules.ALL, new SubjectRules(null, List.of("secret.>")), null);
+        gateway.restart(AuthConfig.of(Map.of("a", new Login("", user))).withNoAuthUser("a"));
+        RawClient client = gateway.client();
+        client.send("SUB > 1\r\n");
+        client.barrier();
+
+        for (String stored : List.of("secret.a", "open.a")) {
+            gateway.get().outbox().deliver("A", "deliver", null, stored, "", Bytes.EMPTY, Bytes.EMPTY);
+        }
+
+        assertThat(client.barrier()).isEqualTo("MSG open.a 1 0\r\n\r\n");
+    }
+
     private static AuthConfig limitedTo(int connections) {
-        Account account = new Account("A", new ClientLimits(connections, -1, -1, -1), null);
+        return limitedTo(new ClientLimits(connections, -1, -1, -1));
+    }
+
+    private static AuthConfig limitedTo(ClientLimits limits) {
+        Account account = new Account("A", limits, null);
         return new AuthConfig(
                 Map.of("a", new Login("", User.of("a", "A"))), Map.of(), "", "a", "$SYS", false, Map.of("A", account));
     }

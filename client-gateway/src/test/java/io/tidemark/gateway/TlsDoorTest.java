@@ -116,6 +116,17 @@ class TlsDoorTest {
         assertThatThrownBy(() -> accountOf(afterInfo(""))).isInstanceOf(IOException.class);
     }
 
+    @Test
+    void aCertificatesSubjectMatchesInItsOwnCaseOnly() throws IOException {
+        User bob = User.of("ou=dev, cn=BOB, o=Acme", "B");
+        start(TlsFixture.of("server", "server").mapped(), false, AuthConfig.of(Map.of(bob.name(), new Login("", bob))));
+        RawClient client = afterInfo("bob");
+
+        client.send("CONNECT {}\r\n");
+
+        assertThat(client.line()).contains("Authorization Violation");
+    }
+
     private String accountOf(RawClient client) throws IOException {
         try (client) {
             client.send("CONNECT {\"verbose\":false}\r\n");

@@ -25,6 +25,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,8 @@ final class AccessControl {
             @Nullable Operators operators,
             NodeConfig.@Nullable DoorUsers webSocket,
             @Nullable List<NodeConfig.User> leafNodes,
-            String leafAccount) {
+            String leafAccount,
+            Set<ConnectionType> mappingCertificates) {
         static Rules of(NodeConfig config) {
             NodeConfig.WebSocket webSocket = config.webSocket();
             NodeConfig.LeafNodes leafNodes = config.leafNodes();
@@ -90,7 +92,8 @@ final class AccessControl {
                     config.operators(),
                     webSocket == null ? null : webSocket.users(),
                     leafNodes == null ? null : leafNodes.users(),
-                    leafNodes == null ? "" : leafNodes.account());
+                    leafNodes == null ? "" : leafNodes.account(),
+                    GatewaySettings.mappingCertificates(config));
         }
     }
 
@@ -120,7 +123,7 @@ final class AccessControl {
                     service,
                     AccessControl::now);
         }
-        AuthConfig users = GatewaySettings.authorization(authorization);
+        AuthConfig users = GatewaySettings.authorization(authorization, GatewaySettings.mappingCertificates(config));
         Map<ConnectionType, Authenticator> own = new EnumMap<>(ConnectionType.class);
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket != null && webSocket.users().areOthers()) {
@@ -129,14 +132,26 @@ final class AccessControl {
                     configured(GatewaySettings.only(webSocket.users(), users), authorization));
         }
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        if (leafNodes != null
-                && (!leafNodes.users().isEmpty() || !leafNodes.account().isEmpty())) {
+        if (leafNodes != null && !leafNodes.users().isEmpty()) {
             own.put(
                     ConnectionType.LEAFNODE,
                     new ConfiguredUsers(GatewaySettings.leafNodes(leafNodes, users), passwords));
+        } else if (leafNodes != null
+                && !leafNodes.account().isEmpty()
+                && users.isOpen()
+                && authorization.callout() == null) {
+            // An account alone opens nothing: if clients need credentials, leaf nodes log in as they do.
+            own.put(ConnectionType.LEAFNODE, new ConfiguredUsers(users, passwords, leafNodes.account()));
         }
         Authenticator others = configured(users, authorization);
         return own.isEmpty() ? others : new UsersByDoor(others, own);
+    }
+
+    /** Who may read the monitoring pages. */
+    Authenticator monitoring(NodeConfig config) {
+        NodeConfig.DoorUsers users = config.monitorUsers();
+        return new ConfiguredUsers(
+                users.areOthers() ? GatewaySettings.only(users, AuthConfig.OPEN) : AuthConfig.OPEN, passwords);
     }
 
     private Authenticator configured(AuthConfig config, NodeConfig.Authorization authorization) {
@@ -165,7 +180,7 @@ final class AccessControl {
     void reload(NodeConfig config, Gateway gateway) {
         Operators operators = config.operators();
         if (resolver != null && operators != null) {
-            resolver.preload(operators.preloaded());
+            resolver.reload(operators.preloaded(), gateway::accountChanged);
         } else {
             gateway.router().ways(config.authorization().ways());
         }

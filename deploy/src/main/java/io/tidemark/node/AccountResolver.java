@@ -3,10 +3,14 @@ package io.tidemark.node;
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.access.AccountRequests;
 import io.tidemark.gateway.access.AccountTokens;
+import io.tidemark.gateway.access.Nkeys;
+import io.tidemark.gateway.access.PushedTokens;
 import io.tidemark.gateway.access.SignedAccounts;
 import io.tidemark.gateway.access.TokenDirectory;
 import io.tidemark.gateway.access.TokenRequests;
 import io.tidemark.gateway.access.TokenServer;
+import io.tidemark.gateway.access.TokenUpdates;
+import io.tidemark.gateway.access.TrustedOperators;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig.Operators;
@@ -15,10 +19,15 @@ import io.tidemark.storage.Bytes;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +41,7 @@ final class AccountResolver {
     private final String systemAccount;
     private final AccountRequests requests;
     private final @Nullable TokenDirectory directory;
+    private final PushedTokens pushed;
     private final SignedAccounts accounts;
     private volatile Map<String, String> preloaded;
     private volatile @Nullable TokenRequests keeper;
@@ -49,14 +59,21 @@ final class AccountResolver {
             if (directory != null) {
                 preloaded.keySet().forEach(directory::keep);
             }
-            AccountTokens here = directory == null ? configured : directory.or(configured);
-            accounts = SignedAccounts.of(
-                    operators.tokens(),
+            AccountTokens here = directory == null ? configured : directory.or(directory.withoutDeleted(configured));
+            pushed = new PushedTokens(
+                    resolver.kind() == Resolver.Kind.URL ? here.or(new TokenServer(resolver.place())) : here);
+            LongSupplier now = () -> Instant.now().getEpochSecond();
+            accounts = new SignedAccounts(
+                    TrustedOperators.of(operators.tokens(), systemAccount, now.getAsLong()),
                     switch (resolver.kind()) {
-                        case MEMORY, DIRECTORY -> here;
-                        case URL -> here.or(new TokenServer(resolver.place()));
-                        case CACHE -> here.or(this::fetch);
-                    });
+                        case MEMORY, URL -> pushed;
+                        case DIRECTORY -> here;
+                        case CACHE -> here.or(Objects.requireNonNull(directory).withoutDeleted(this::fetch));
+                    },
+                    now);
+            if (resolver.kind() == Resolver.Kind.DIRECTORY && Nkeys.isAccount(systemAccount)) {
+                accounts.bootstrapWith(systemAccount);
+            }
         } catch (IllegalArgumentException unusable) {
             throw new ConfigException("error parsing operator JWT: " + unusable.getMessage());
         } catch (UncheckedIOException failed) {
@@ -73,10 +90,11 @@ final class AccountResolver {
         accounts.onSharing(gateway.router()::ways);
         gateway.router().whenAccountUsed(accounts::need);
         if (directory == null) {
+            gateway.serve(systemAccount, new TokenUpdates(pushed, accounts, server, gateway::accountChanged));
             return;
         }
-        TokenRequests tokens =
-                new TokenRequests(directory, accounts, resolver.allowDelete(), server, gateway::accountChanged);
+        TokenRequests tokens = new TokenRequests(
+                directory, accounts, resolver.allowDelete(), systemAccount, server, gateway::accountChanged);
         keeper = tokens;
         preloaded.forEach(this::store);
         if (resolver.kind() == Resolver.Kind.CACHE) {
@@ -86,17 +104,30 @@ final class AccountResolver {
         }
     }
 
-    /** From here on the configuration has these tokens. */
-    void preload(Map<String, String> tokens) {
+    /** From here on the configuration has these tokens. An HTTP server is asked again; {@code changed} hears what it has changed. */
+    void reload(Map<String, String> tokens, Consumer<String> changed) {
         Map<String, String> before = preloaded;
         preloaded = tokens;
-        tokens.forEach((account, token) -> {
-            if (!token.equals(before.get(account))) {
-                store(account, token);
+        Set<String> named = new HashSet<>(before.keySet());
+        named.addAll(tokens.keySet());
+        for (String account : named) {
+            String token = tokens.get(account);
+            if (!Objects.equals(token, before.get(account))) {
+                if (token != null) {
+                    store(account, token);
+                }
+                pushed.forget(account);
                 accounts.changed(account);
             }
-        });
-        before.keySet().stream().filter(account -> !tokens.containsKey(account)).forEach(accounts::changed);
+        }
+        if (resolver.kind() == Resolver.Kind.URL) {
+            pushed.forgetOutdated().whenComplete((done, failure) -> {
+                if (failure != null) {
+                    LOG.warn("pushed JWTs can't be compared with the resolver's: {}", failure.toString());
+                }
+                accounts.refresh(changed);
+            });
+        }
     }
 
     /** Fails where no node answers: one that has the token may be down. */

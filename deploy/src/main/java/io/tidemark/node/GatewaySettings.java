@@ -18,18 +18,18 @@ import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.stream.model.ApiLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The gateway's share of what the node was told. */
 final class GatewaySettings {
-    /** The user that leaf nodes without credentials are, where the configuration names their account. */
-    private static final String ANYBODY = "(leaf nodes)";
-
     private GatewaySettings() {}
 
     /** Throws {@link TlsException} where a certificate can't be used. */
@@ -112,12 +112,33 @@ final class GatewaySettings {
                         config.authorization().timeout()));
     }
 
-    static AuthConfig authorization(NodeConfig.Authorization authorization) {
+    /** The listeners that take the clients' users from certificates. */
+    static Set<ConnectionType> mappingCertificates(NodeConfig config) {
+        Map<ConnectionType, Optional<TlsSettings>> listeners = Map.of(
+                ConnectionType.STANDARD, Optional.ofNullable(config.encryption().tls()),
+                ConnectionType.WEBSOCKET,
+                        Optional.ofNullable(config.webSocket()).map(NodeConfig.WebSocket::tls),
+                ConnectionType.LEAFNODE,
+                        Optional.ofNullable(config.leafNodes())
+                                .filter(leafs -> leafs.users().isEmpty())
+                                .map(NodeConfig.LeafNodes::tls));
+        return listeners.keySet().stream()
+                .filter(type -> listeners
+                        .getOrDefault(type, Optional.empty())
+                        .filter(TlsSettings::mapToUser)
+                        .isPresent())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** @param mapping see {@link #mappingCertificates} */
+    static AuthConfig authorization(NodeConfig.Authorization authorization, Set<ConnectionType> mapping) {
         Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
         Map<String, AuthConfig.Login> nkeys = new LinkedHashMap<>();
         for (NodeConfig.User user : authorization.users()) {
+            Set<ConnectionType> connections = connections(user);
+            boolean isMappable = !Collections.disjoint(connections, mapping);
             (user.isKey() ? nkeys : logins)
-                    .put(user.name(), new AuthConfig.Login(user.password(), user(user), connections(user)));
+                    .put(user.name(), new AuthConfig.Login(user.password(), user(user), connections, isMappable));
         }
         return new AuthConfig(
                 logins,
@@ -129,17 +150,13 @@ final class GatewaySettings {
                 accounts(authorization));
     }
 
-    /** The users that may connect as leaf nodes. */
+    /** The users of {@code leafnodes.authorization}. */
     static AuthConfig leafNodes(NodeConfig.LeafNodes leafNodes, AuthConfig others) {
         Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
         for (NodeConfig.User user : leafNodes.users()) {
             logins.put(user.name(), new AuthConfig.Login(user.password(), User.of(user.name(), user.account())));
         }
-        if (logins.isEmpty()) {
-            logins.put(ANYBODY, new AuthConfig.Login("", User.of("", leafNodes.account())));
-        }
-        String noAuthUser = leafNodes.users().isEmpty() ? ANYBODY : "";
-        return new AuthConfig(logins, Map.of(), "", noAuthUser, others.systemAccount(), false, others.accounts());
+        return new AuthConfig(logins, Map.of(), "", "", others.systemAccount(), false, others.accounts());
     }
 
     /** The same, where a door has its own user, token or user without credentials. */

@@ -42,10 +42,8 @@ final class LogLine extends AbstractStringLayout {
                     event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
             time(line, LocalDateTime.ofInstant(instant, zone));
         }
-        line.append('[')
-                .append(level(event))
-                .append("] ")
-                .append(event.getMessage().getFormattedMessage());
+        line.append('[').append(level(event)).append("] ");
+        text(line, event.getMessage().getFormattedMessage());
         line.append(System.lineSeparator());
         Throwable thrown = event.getThrown();
         if (thrown != null) {
@@ -54,6 +52,18 @@ final class LogLine extends AbstractStringLayout {
             line.append(trace);
         }
         return line.toString();
+    }
+
+    /** A message may hold a client's words. Its further lines are indented, so that none of them passes for an entry. */
+    private static void text(StringBuilder line, String message) {
+        for (int i = 0; i < message.length(); i++) {
+            char next = message.charAt(i);
+            if (next == '\n') {
+                line.append(System.lineSeparator()).append('\t');
+            } else {
+                line.append(Character.isISOControl(next) && next != '\t' ? '?' : next);
+            }
+        }
     }
 
     private static void time(StringBuilder line, LocalDateTime time) {

@@ -44,6 +44,7 @@ final class Logs {
             return;
         }
         try {
+            SharedFiles.create(file);
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                     .close();
         } catch (IOException failed) {

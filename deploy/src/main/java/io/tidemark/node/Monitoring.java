@@ -1,23 +1,31 @@
 package io.tidemark.node;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
+import io.tidemark.gateway.access.Authenticator;
+import io.tidemark.gateway.access.ConnectionType;
+import io.tidemark.gateway.access.Presented;
+import io.tidemark.gateway.access.Verdict;
+import io.tidemark.gateway.door.HttpEndpoint;
+import io.tidemark.gateway.door.HttpEndpoint.Request;
+import io.tidemark.gateway.door.HttpEndpoint.Response;
 import io.tidemark.gateway.door.Tls;
+import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.wire.ConnectOptions.Credentials;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.DaemonThreads;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,10 +48,11 @@ final class Monitoring implements AutoCloseable {
     private final Map<String, CompletableFuture<?>> held = new HashMap<>();
     private final PageThreads pageThreads;
 
-    /** They read requests, and answer {@code /healthz} themselves: whoever asks that must not wait for others' pages. */
+    /** They answer {@code /healthz}, which must not wait for other pages. */
     private final ExecutorService threads = Executors.newFixedThreadPool(2, DaemonThreads.named("monitoring"));
 
-    private final HttpServer server;
+    private final HttpEndpoint server;
+    private volatile Authenticator readers;
 
     /** What a path shows. */
     interface Page {
@@ -122,26 +131,30 @@ final class Monitoring implements AutoCloseable {
      * @param pageThreads build all pages but {@code /healthz}
      * @param tls null for plain HTTP
      */
-    Monitoring(NodeConfig.Listen listen, String basePath, PageThreads pageThreads, @Nullable Tls tls) {
+    Monitoring(
+            NodeConfig.Listen listen,
+            String basePath,
+            PageThreads pageThreads,
+            @Nullable Tls tls,
+            Authenticator readers) {
+        this.readers = readers;
         this.pageThreads = pageThreads;
         this.listen = listen;
         this.basePath = basePath.isEmpty() || basePath.startsWith("/") ? basePath : "/" + basePath;
         try {
             InetSocketAddress address = new InetSocketAddress(listen.host(), Math.max(0, listen.port()));
-            server = tls == null ? HttpServer.create(address, 128) : HttpsServer.create(address, 128);
+            server = new HttpEndpoint(address, tls, this::handle);
         } catch (IOException failed) {
             throw new StartException(
                     "Can't start monitoring: can't listen to the monitor port: " + failed.getMessage(), failed);
         }
-        encrypt(tls);
-        server.setExecutor(threads);
-        server.createContext("/", this::handle);
     }
 
-    /** From here on new connections get these certificates. */
-    void encrypt(@Nullable Tls tls) {
-        if (tls != null && server instanceof HttpsServer https) {
-            https.setHttpsConfigurator(new HttpsConfigurator(tls.context()));
+    /** From here on new connections get these certificates, and these users may read. */
+    void reload(@Nullable Tls tls, Authenticator nextReaders) {
+        readers = nextReaders;
+        if (tls != null && server.isEncrypted()) {
+            server.encrypt(tls);
         }
     }
 
@@ -158,17 +171,13 @@ final class Monitoring implements AutoCloseable {
 
     /** Opens it; returns the port. */
     int start() {
-        LOG.info(
-                "Starting {} monitor on {}:{}",
-                server instanceof HttpsServer ? "https" : "http",
-                listen.host(),
-                port());
+        LOG.info("Starting {} monitor on {}:{}", server.isEncrypted() ? "https" : "http", listen.host(), port());
         server.start();
         return port();
     }
 
     int port() {
-        return server.getAddress().getPort();
+        return server.port();
     }
 
     /** Requests for the page wait until then, without a thread. Before the start. */
@@ -178,48 +187,77 @@ final class Monitoring implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
         threads.shutdownNow();
     }
 
-    private void handle(HttpExchange exchange) {
-        if (exchange.getRequestURI().getPath().equals(basePath + HEALTH)) {
-            respond(exchange, answer(exchange));
-            return;
-        }
-        CompletableFuture<?> until = held.get(exchange.getRequestURI().getPath());
-        if (until == null) {
-            build(exchange);
-        } else {
-            until.thenRun(() -> build(exchange));
-        }
+    private CompletableFuture<Response> handle(Request request) {
+        String[] parts = request.target().replaceFirst("^https?://[^/]*", "").split("\\?", 2);
+        String path = parts[0].replaceAll("/{2,}", "/"); // The Helm chart's exporter asks for //varz.
+        String query = parts.length == 1 ? "" : parts[1];
+        Presented presented =
+                new Presented(credentials(request.authorization()), "", List.of(), false, ConnectionType.STANDARD);
+        return readers.judge(presented)
+                .thenCompose(verdict -> verdict instanceof Verdict.Admitted ? build(path, query) : refuse(path, query))
+                .thenApply(Monitoring::response);
     }
 
-    private void build(HttpExchange exchange) {
-        try {
-            pageThreads.execute(() -> respond(exchange, answer(exchange)));
-        } catch (RejectedExecutionException busy) {
-            respond(exchange, new Answer(503, TEXT, Bytes.utf8("too many requests are waiting")));
+    private static Credentials credentials(String authorization) {
+        String[] words = authorization.strip().split(" +", 2);
+        if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
+            return new Credentials("", "", words[1], "", "", "");
         }
+        boolean isBasic = words.length == 2
+                && words[0].equalsIgnoreCase("Basic")
+                && words[1].matches("[A-Za-z0-9+/]+={0,2}")
+                && words[1].length() % 4 == 0;
+        String[] login = isBasic
+                ? new String(Base64.getDecoder().decode(words[1]), StandardCharsets.UTF_8).split(":", 2)
+                : new String[0];
+        return login.length == 2
+                ? new Credentials(login[0], login[1], "", "", "", "")
+                : new Credentials("", "", "", "", "", "");
     }
 
-    private static void respond(HttpExchange exchange, Answer answer) {
-        try (exchange) {
-            exchange.getResponseHeaders().set("Content-Type", answer.contentType());
-            exchange.getResponseHeaders().set("Access-Control-Allow-Origin", "*");
-            exchange.sendResponseHeaders(
-                    answer.status(),
-                    answer.body().isEmpty() ? -1 : answer.body().size());
-            try (OutputStream out = exchange.getResponseBody()) {
-                out.write(answer.body().toArray());
+    /** Probes need no credentials. They learn the status of the whole node, and no names. */
+    private CompletableFuture<Answer> refuse(String path, String query) {
+        boolean isProbe =
+                path.equals(basePath + HEALTH) && query.matches("(js-(enabled|server|meta)-only=\\w+&?){0,3}");
+        return isProbe
+                ? build(path, query)
+                        .thenApply(health -> new Answer(
+                                health.status(),
+                                "application/json",
+                                Json.object(
+                                        json -> json.text("status", health.status() == 200 ? "ok" : "unavailable"))))
+                : CompletableFuture.completedFuture(
+                        new Answer(401, TEXT, Bytes.utf8("credentials are needed: see http_authorization\n")));
+    }
+
+    private CompletableFuture<Answer> build(String path, String query) {
+        Executor builder = path.equals(basePath + HEALTH) ? threads : pageThreads;
+        return held.getOrDefault(path, CompletableFuture.completedFuture(null)).thenCompose(ready -> {
+            try {
+                return CompletableFuture.supplyAsync(() -> answer(path, query), builder);
+            } catch (RejectedExecutionException busy) {
+                return CompletableFuture.completedFuture(
+                        new Answer(503, TEXT, Bytes.utf8("too many requests are waiting")));
             }
-        } catch (IOException gone) {
-            LOG.debug("an answer wasn't taken path={} cause={}", exchange.getRequestURI(), gone.toString());
-        }
+        });
     }
 
-    private Answer answer(HttpExchange exchange) {
-        String path = exchange.getRequestURI().getPath();
+    private static Response response(Answer answer) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Content-Type", answer.contentType());
+        headers.put("X-Content-Type-Options", "nosniff");
+        headers.put("Access-Control-Allow-Origin", "*");
+        if (answer.status() == 401) {
+            headers.put("WWW-Authenticate", "Basic realm=\"monitoring\"");
+        }
+        return new Response(answer.status(), headers, answer.body());
+    }
+
+    private Answer answer(String path, String query) {
         if (!path.startsWith(basePath)) {
             return notFound();
         }
@@ -231,7 +269,7 @@ final class Monitoring implements AutoCloseable {
         }
         requests.computeIfAbsent(name, key -> new LongAdder()).increment();
         try {
-            return page.answer(query(exchange.getRequestURI().getRawQuery()));
+            return page.answer(query(query));
         } catch (BadQueryException bad) {
             return new Answer(400, TEXT, Bytes.utf8(String.valueOf(bad.getMessage())));
         } catch (RuntimeException failed) {
@@ -244,16 +282,16 @@ final class Monitoring implements AutoCloseable {
         return new Answer(404, TEXT, Bytes.wrap(NOT_FOUND));
     }
 
-    private static Query query(@org.jspecify.annotations.Nullable String raw) {
+    private static Query query(String raw) {
         Map<String, String> parameters = new HashMap<>();
-        if (raw != null) {
-            for (String pair : raw.split("&", -1)) {
-                int equals = pair.indexOf('=');
-                String name = equals < 0 ? pair : pair.substring(0, equals);
-                String value = equals < 0 ? "" : pair.substring(equals + 1);
+        for (String pair : raw.isEmpty() ? new String[0] : raw.split("&", -1)) {
+            String[] sides = pair.split("=", 2);
+            try {
                 parameters.putIfAbsent(
-                        URLDecoder.decode(name, StandardCharsets.UTF_8),
-                        URLDecoder.decode(value, StandardCharsets.UTF_8));
+                        URLDecoder.decode(sides[0], StandardCharsets.UTF_8),
+                        sides.length == 1 ? "" : URLDecoder.decode(sides[1], StandardCharsets.UTF_8));
+            } catch (IllegalArgumentException malformed) {
+                throw new BadQueryException("invalid URL escape in \"" + pair + "\"");
             }
         }
         return new Query(parameters);

@@ -112,7 +112,8 @@ final class Node implements AutoCloseable {
                     pageThreads,
                     config.encryption().monitor()
                             ? GatewaySettings.tls(config.encryption().tls())
-                            : null);
+                            : null,
+                    access.monitoring(config));
             pages.register(monitoring, opened);
             monitoring.start();
         }
@@ -243,7 +244,7 @@ final class Node implements AutoCloseable {
             backend.reload(next);
         }
         if (monitoring != null) {
-            monitoring.encrypt(monitorTls);
+            monitoring.reload(monitorTls, access.monitoring(next));
         }
         config = next;
         loadedAt = Instant.now();
@@ -407,6 +408,7 @@ final class Node implements AutoCloseable {
         Path pid = config.files().pid();
         if (pid != null) {
             try {
+                SharedFiles.create(pid);
                 Files.writeString(pid, Long.toString(ProcessHandle.current().pid()));
             } catch (IOException failed) {
                 throw new StartException("Could not write pidfile: " + failed, failed);

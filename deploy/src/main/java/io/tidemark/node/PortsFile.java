@@ -32,6 +32,7 @@ final class PortsFile implements AutoCloseable {
     static PortsFile write(Path directory, String program, Listeners listeners) {
         Path file = directory.resolve(program + "_" + ProcessHandle.current().pid() + ".ports");
         try {
+            SharedFiles.create(file);
             Files.write(
                     file,
                     Json.object(json -> {

@@ -185,6 +185,7 @@ final class Reload {
         limit("write_deadline", Limits::writeDeadline);
         limit("lame_duck_duration", Limits::lameDuckDuration);
         limit("lame_duck_grace_period", Limits::lameDuckGrace);
+        changed("http_authorization", NodeConfig::monitorUsers);
         changed("authorization timeout", config -> config.authorization().timeout());
         changed(
                 "cluster routes",

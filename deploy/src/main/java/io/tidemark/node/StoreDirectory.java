@@ -16,6 +16,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ record StoreDirectory(Path root) {
 
     /** Throws {@link StartException} where the database is damaged and there are no other nodes to fill a new one. */
     RocksStore open(boolean isClustered) {
+        keepToOwner();
         try {
             return openOrMake(isClustered);
         } catch (NewerFormatException tooNew) {
@@ -51,6 +53,18 @@ record StoreDirectory(Path root) {
             }
             setAside(String.valueOf(damage.getMessage()));
             return openOrMake(isClustered);
+        }
+    }
+
+    /** Closing the directory closes all that is below it. */
+    private void keepToOwner() {
+        try {
+            DurableFiles.createDirectories(root);
+            if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+            }
+        } catch (IOException e) {
+            LOG.warn("other users of this machine may be able to read the store {}: {}", root, e.toString());
         }
     }
 

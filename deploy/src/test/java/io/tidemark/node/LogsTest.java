@@ -43,6 +43,16 @@ class LogsTest {
     }
 
     @Test
+    void aClientsWordsMakeNoEntryOfTheirOwn() throws IOException {
+        Path file = directory.resolve("node.log");
+        Logs.configure(toFile(file));
+
+        LogManager.getLogger("test").info("says {}", "a\r\n[1] [INF] Server is ready");
+
+        assertThat(Files.readString(file)).endsWith("says a?\n\t[1] [INF] Server is ready\n");
+    }
+
+    @Test
     void aLogThatWasMovedAwayIsMadeAnew() throws IOException {
         Path file = directory.resolve("node.log");
         Path old = directory.resolve("node.log.1");

@@ -4,13 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.gateway.access.AuthConfig;
+import io.tidemark.gateway.access.Authenticator;
+import io.tidemark.gateway.access.ConfiguredUsers;
+import io.tidemark.gateway.access.PasswordChecks;
+import io.tidemark.gateway.access.User;
 import io.tidemark.node.Monitoring.Answer;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.storage.Bytes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +39,7 @@ class MonitoringTest {
     private final AtomicInteger busy = new AtomicInteger();
     private final CompletableFuture<Answer> busyPage = new CompletableFuture<>();
     private final PageThreads threads = new PageThreads();
-    private final Monitoring monitoring = new Monitoring(ANY_PORT, "x", threads, null);
+    private final Monitoring monitoring = new Monitoring(ANY_PORT, "x", threads, null, readers(AuthConfig.OPEN));
 
     MonitoringTest() {
         monitoring.add("/", query -> new Answer(200, "text/html", Bytes.utf8("index")));
@@ -43,6 +53,10 @@ class MonitoringTest {
             return busyPage.join();
         });
         monitoring.start();
+    }
+
+    private static Authenticator readers(AuthConfig config) {
+        return new ConfiguredUsers(config, new PasswordChecks());
     }
 
     @AfterEach
@@ -73,11 +87,64 @@ class MonitoringTest {
                 .isEqualTo(status == 404 ? Map.of() : Map.of(path.equals("/x") ? "/" : path.substring(2), 1L));
     }
 
+    private String get(String target, String headers) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), monitoring.port())) {
+            socket.setSoTimeout((int) Program.PATIENCE.toMillis());
+            socket.getOutputStream()
+                    .write(("GET " + target + " HTTP/1.1\r\n" + headers + "\r\n").getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void doubledSlashesAndLargeCookiesAreTaken() throws IOException {
+        assertThat(get("//x//varz", "Cookie: " + "c".repeat(20_000) + "\r\n"))
+                .startsWith("HTTP/1.1 200")
+                .endsWith("{}");
+        assertThat(get("/x/varz?a=%zz", "")).startsWith("HTTP/1.1 400").contains("invalid URL escape");
+    }
+
+    @Test
+    void halfSentRequestsSilenceNothing() throws IOException {
+        List<Socket> slow = new ArrayList<>();
+        try {
+            for (int i = 0; i < 20; i++) {
+                slow.add(new Socket(InetAddress.getLoopbackAddress(), monitoring.port()));
+                slow.get(i).getOutputStream().write("GET /x/healthz HT".getBytes(StandardCharsets.UTF_8));
+            }
+
+            assertThat(get("/x/healthz", "")).endsWith("ok");
+        } finally {
+            for (Socket socket : slow) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void pagesMayNeedAPasswordOrAToken() throws IOException {
+        monitoring.reload(null, readers(AuthConfig.of(Map.of("u", new AuthConfig.Login("p", User.of("u", "$G"))))));
+
+        assertThat(get("/x/varz", "")).startsWith("HTTP/1.1 401").contains("WWW-Authenticate: Basic");
+        assertThat(get("/x/varz", "Authorization: Basic dTo=\r\n"))
+                .as("the name alone")
+                .startsWith("HTTP/1.1 401");
+        assertThat(get("/x/varz", "Authorization: Basic dTpw\r\n")).startsWith("HTTP/1.1 200");
+        assertThat(get("/x/healthz?js-server-only=true", "")).endsWith("{\"status\":\"ok\"}");
+        assertThat(get("/x/healthz?account=A", "")).startsWith("HTTP/1.1 401");
+
+        monitoring.reload(null, readers(new AuthConfig(Map.of(), Map.of(), "t", "", "$SYS", false, Map.of())));
+
+        assertThat(get("/x/varz", "Authorization: Bearer u\r\n")).startsWith("HTTP/1.1 401");
+        assertThat(get("/x/varz", "Authorization: Bearer t\r\n")).startsWith("HTTP/1.1 200");
+    }
+
     @Test
     void aPortInUseIsNamed() {
         NodeConfig.Listen taken = new NodeConfig.Listen("127.0.0.1", monitoring.port());
 
-        assertThatThrownBy(() -> new Monitoring(taken, "", threads, null))
+        assertThatThrownBy(() -> new Monitoring(taken, "", threads, null, readers(AuthConfig.OPEN)))
                 .isInstanceOf(StartException.class)
                 .hasMessageStartingWith("Can't start monitoring: can't listen to the monitor port: ");
     }

@@ -46,6 +46,11 @@ public record AuthConfig(
         return new AuthConfig(logins, nkeys, token, user, systemAccount, isDefaultAccountOpen, accounts);
     }
 
+    /** True if it names no credentials at all. */
+    public boolean isOpen() {
+        return logins.isEmpty() && nkeys.isEmpty() && token.isEmpty();
+    }
+
     Optional<Login> named(String user) {
         return Optional.ofNullable(logins.getOrDefault(user, nkeys.get(user)));
     }
@@ -62,10 +67,15 @@ public record AuthConfig(
      *
      * @param password plain, or its bcrypt hash; empty for one who has a key
      * @param connections how it may connect
+     * @param isMappable a listener takes this user from certificates: without a password, it comes in by no other way
      */
-    public record Login(String password, User user, Set<ConnectionType> connections) {
+    public record Login(String password, User user, Set<ConnectionType> connections, boolean isMappable) {
         public Login {
             connections = Set.copyOf(connections);
+        }
+
+        public Login(String password, User user, Set<ConnectionType> connections) {
+            this(password, user, connections, false);
         }
 
         public Login(String password, User user) {

@@ -31,4 +31,13 @@ public interface Authenticator {
      * more.
      */
     CompletableFuture<Verdict> judge(Presented presented);
+
+    /**
+     * Whether a client that is in may stay. An auth callout isn't asked again: its answer is held against the present rules.
+     *
+     * @param calloutJwt of the client's {@link Verdict.Admitted}
+     */
+    default CompletableFuture<Verdict> judgeAgain(Presented presented, String calloutJwt) {
+        return judge(presented);
+    }
 }

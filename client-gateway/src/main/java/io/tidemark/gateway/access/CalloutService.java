@@ -71,15 +71,18 @@ public final class CalloutService {
     /**
      * Whether the service lets the client in.
      *
-     * @param place finds out who the user is that the service has signed; fails with a {@link RefusedException} where it may
-     *     not sign that one
+     * @param answered the user's JWT from an earlier answer about this connection; if it is empty, the service is asked
+     * @param place finds out who the user is that the service has signed; fails with a {@link RefusedException} if it may not
+     *     sign that one
      */
-    CompletableFuture<Verdict> judge(Question question, Function<Jwt, CompletableFuture<User>> place) {
-        return SlowWork.ask(SlowWork.SIGNATURES, () -> ask(question))
-                .thenCompose(place)
-                .handle((user, failure) -> failure == null
-                        ? new Verdict.Admitted(question.callout().restrict(user))
-                        : refuse(question, failure));
+    CompletableFuture<Verdict> judge(Question question, String answered, Function<Jwt, CompletableFuture<User>> place) {
+        return SlowWork.ask(
+                        SlowWork.SIGNATURES,
+                        () -> answered.isEmpty() ? ask(question) : CompletableFuture.completedFuture(answered))
+                .thenCompose(token -> place.apply(Jwt.parse(token))
+                        .<Verdict>thenApply(
+                                user -> new Verdict.Admitted(question.callout().restrict(user), token)))
+                .exceptionally(failure -> refuse(question, failure));
     }
 
     /** The client isn't told why. */
@@ -98,7 +101,7 @@ public final class CalloutService {
         return Verdict.VIOLATION;
     }
 
-    private CompletableFuture<Jwt> ask(Question question) {
+    private CompletableFuture<String> ask(Question question) {
         Callout callout = question.callout();
         SigningKey key = SigningKey.of(Nkeys.Kind.USER);
         Bytes request = Bytes.utf8(Jwt.sign(
@@ -171,7 +174,8 @@ public final class CalloutService {
         }
     }
 
-    private Jwt read(Question question, Bytes answer, String key) {
+    /** Returns the user's JWT. */
+    private String read(Question question, Bytes answer, String key) {
         Callout callout = question.callout();
         String account = '"' + callout.account() + '"';
         if (answer.isEmpty()) {
@@ -203,10 +207,10 @@ public final class CalloutService {
         Jwt user = Jwt.read(response.nats().text("jwt"))
                 .filter(jwt -> jwt.is("user"))
                 .orElseThrow(() -> new RefusedException("Not a user claim"));
-        RefusedException.unless(user.isValidAt(now()), "Error validating user JWT: claim is expired");
+
         RefusedException.unless(
                 user.subject().equals(key),
                 "Expected authorized user of \"" + key + "\" but got \"" + user.subject() + "\" on account " + account);
-        return user;
+        return response.nats().text("jwt");
     }
 }

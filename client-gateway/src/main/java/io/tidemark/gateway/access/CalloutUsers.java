@@ -5,7 +5,6 @@ import io.tidemark.gateway.access.Verdict.Admitted;
 import io.tidemark.gateway.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -63,11 +62,17 @@ public final class CalloutUsers implements Authenticator {
 
     @Override
     public CompletableFuture<Verdict> judge(Presented presented) {
-        return SlowWork.then(
-                configured.judge(presented), verdict -> judge(presented, isOpen() ? Verdict.VIOLATION : verdict));
+        return judgeAgain(presented, "");
     }
 
-    private CompletableFuture<Verdict> judge(Presented presented, Verdict verdict) {
+    @Override
+    public CompletableFuture<Verdict> judgeAgain(Presented presented, String calloutJwt) {
+        return SlowWork.then(
+                configured.judge(presented),
+                verdict -> judge(presented, calloutJwt, isOpen() ? Verdict.VIOLATION : verdict));
+    }
+
+    private CompletableFuture<Verdict> judge(Presented presented, String calloutJwt, Verdict verdict) {
         User known = verdict instanceof Admitted admitted ? admitted.user() : null;
         String account = known == null ? AuthConfig.DEFAULT_ACCOUNT : known.account();
         String name = known == null ? presented.credentials().name() : known.name();
@@ -79,19 +84,14 @@ public final class CalloutUsers implements Authenticator {
         }
         return service.judge(
                 new Question(callout, presented, name, patience, signer -> true),
+                calloutJwt,
                 jwt -> CompletableFuture.completedFuture(user(jwt, presented)));
     }
 
     private User user(Jwt jwt, Presented presented) {
         String own = '"' + callout.account() + '"';
         UserToken token = UserToken.own(jwt);
-        RefusedException.unless(!token.isForProxies(), "Proxy connection required");
-        OptionalLong until = token.until(service.now());
-        RefusedException.unless(
-                until.isPresent(), "Authorized user on account " + own + " outside of valid connect times");
-        RefusedException.unless(
-                token.permits(presented.connection()),
-                "Authorized user on account " + own + " using invalid connection type");
+        long until = token.checkCallout(presented, callout.account(), service.now());
         RefusedException.unless(
                 jwt.nats().text("issuer_account").isEmpty(),
                 "Error non operator mode account " + own + ": attempted to use issuer_account");
@@ -106,7 +106,7 @@ public final class CalloutUsers implements Authenticator {
                         || account(account).isPresent(),
                 "No valid account \"" + account + "\" for auth callout response on account " + own
                         + ": account missing");
-        User user = token.user(account, JsonObject.EMPTY, token.bounds(until.orElseThrow(), Refusal.USER_EXPIRED));
+        User user = token.user(account, JsonObject.EMPTY, token.calloutBounds(until, Refusal.USER_EXPIRED));
         String given = presented.credentials().user();
         return jwt.name().isEmpty() ? given.isEmpty() ? user : user.named(given) : user.named(jwt.name());
     }

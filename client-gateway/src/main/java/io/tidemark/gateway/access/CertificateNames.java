@@ -4,12 +4,15 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 
 /** Finds the user that a client's certificate names: by its e-mail addresses, DNS names and URIs, then by its subject. */
 final class CertificateNames {
@@ -29,7 +32,7 @@ final class CertificateNames {
         if (users.contains(subject)) {
             return Optional.of(subject);
         }
-        Optional<Set<Object>> parts = parts(subject);
+        Optional<List<String>> parts = parts(subject);
         return parts.isEmpty()
                 ? Optional.empty()
                 : users.stream().filter(user -> parts.equals(parts(user))).findFirst();
@@ -52,14 +55,23 @@ final class CertificateNames {
         return names;
     }
 
-    /** The parts of a distinguished name: their order doesn't matter. Empty for any other name. */
-    private static Optional<Set<Object>> parts(String name) {
+    /** The parts of a distinguished name: their order doesn't matter, nor the case of their types. Empty for any other name. */
+    private static Optional<List<String>> parts(String name) {
         if (name.indexOf('=') < 0) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new HashSet<>(new LdapName(name).getRdns()));
-        } catch (InvalidNameException other) {
+            List<String> parts = new ArrayList<>();
+            for (Rdn part : new LdapName(name).getRdns()) {
+                for (Attribute attribute : Collections.list(part.toAttributes().getAll())) {
+                    for (Object value : Collections.list(attribute.getAll())) {
+                        parts.add(attribute.getID().toUpperCase(Locale.ROOT) + "=" + Rdn.escapeValue(value));
+                    }
+                }
+            }
+            Collections.sort(parts);
+            return Optional.of(parts);
+        } catch (NamingException other) {
             return Optional.empty();
         }
     }

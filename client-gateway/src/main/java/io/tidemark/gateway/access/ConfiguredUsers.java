@@ -9,13 +9,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** Users, passwords, keys and a token as the configuration names them. Any thread. */
 public final class ConfiguredUsers implements Authenticator {
-    private static final User ANYBODY = User.of("", AuthConfig.DEFAULT_ACCOUNT);
 
     private final AuthConfig config;
     private final PasswordChecks passwords;
+    private final User anybody;
 
     /** {@code passwords} does what takes long; it outlives this object. */
     public ConfiguredUsers(AuthConfig config, PasswordChecks passwords) {
+        this(config, passwords, AuthConfig.DEFAULT_ACCOUNT);
+    }
+
+    /** @param account of the clients that are no user in particular */
+    public ConfiguredUsers(AuthConfig config, PasswordChecks passwords, String account) {
+        anybody = User.of("", account);
         this.config = config;
         this.passwords = passwords;
     }
@@ -27,12 +33,12 @@ public final class ConfiguredUsers implements Authenticator {
                     .filter(login -> login.permits(connection))
                     .map(Login::user);
         }
-        return isOpen() || config.isDefaultAccountOpen() ? Optional.of(ANYBODY) : Optional.empty();
+        return config.isOpen() || config.isDefaultAccountOpen() ? Optional.of(anybody) : Optional.empty();
     }
 
     @Override
     public boolean isRequired() {
-        return config.noAuthUser().isEmpty() && !isOpen();
+        return config.noAuthUser().isEmpty() && !config.isOpen();
     }
 
     @Override
@@ -59,8 +65,8 @@ public final class ConfiguredUsers implements Authenticator {
         if (presented.isMapped() && !config.logins().isEmpty()) {
             return CompletableFuture.completedFuture(judgeCertificate(presented));
         }
-        if (isOpen()) {
-            return CompletableFuture.completedFuture(new Admitted(ANYBODY.named(given.name())));
+        if (config.isOpen()) {
+            return CompletableFuture.completedFuture(new Admitted(anybody.named(given.name())));
         }
         if (given.password().isEmpty()
                 && given.user().isEmpty()
@@ -69,11 +75,15 @@ public final class ConfiguredUsers implements Authenticator {
                     .<Verdict>map(Admitted::new)
                     .orElse(Verdict.VIOLATION));
         }
-        if (given.user().isEmpty() && !config.token().isEmpty()) {
-            return check(config.token(), given.token(), ANYBODY.named(given.name()));
+        if (!config.token().isEmpty()
+                && (given.user().isEmpty() || config.logins().isEmpty())) {
+            return check(config.token(), given.token(), anybody.named(given.name()));
         }
         return Optional.ofNullable(config.logins().get(given.user()))
                 .filter(login -> login.permits(presented.connection()))
+                .filter(login -> !login.isMappable()
+                        || !login.password().isEmpty()
+                        || given.user().equals(config.noAuthUser()))
                 .map(login -> check(login.password(), given.password(), login.user()))
                 .orElseGet(() -> CompletableFuture.completedFuture(Verdict.VIOLATION));
     }
@@ -102,11 +112,5 @@ public final class ConfiguredUsers implements Authenticator {
 
     private CompletableFuture<Verdict> check(String configured, String given, User user) {
         return passwords.check(configured, given, matches -> matches ? new Admitted(user) : Verdict.VIOLATION);
-    }
-
-    private boolean isOpen() {
-        return config.logins().isEmpty()
-                && config.nkeys().isEmpty()
-                && config.token().isEmpty();
     }
 }

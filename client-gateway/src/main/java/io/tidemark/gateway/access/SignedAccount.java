@@ -18,12 +18,15 @@ final class SignedAccount {
     private final Jwt jwt;
     private final String text;
     private final Account account;
+    private final boolean isStrict;
     /** By public key; what users signed with it may do, where the key says that. */
     private final Map<String, Optional<JsonObject>> signingKeys = new HashMap<>();
     /** By text: the tokens that its imports bring along. */
     private final Map<String, Optional<Jwt>> activations = new ConcurrentHashMap<>();
 
-    SignedAccount(Jwt jwt, String text) {
+    /** @param isStrict the operator lets only signing keys sign users */
+    SignedAccount(Jwt jwt, String text, boolean isStrict) {
+        this.isStrict = isStrict;
         this.text = text;
         this.jwt = jwt;
         JsonObject limits = jwt.nats().object("limits");
@@ -104,6 +107,18 @@ final class SignedAccount {
     /** True where the key is the account's own, or one that may sign for it. */
     boolean isSignedBy(String key) {
         return signingKeys.containsKey(key);
+    }
+
+    boolean maySignUsers(String key) {
+        return isSignedBy(key) && !(isStrict && key.equals(jwt.subject()));
+    }
+
+    boolean isValidAt(long epochSeconds) {
+        return jwt.isValidAt(epochSeconds);
+    }
+
+    String token() {
+        return text;
     }
 
     /** What users signed with the key may do; empty where they bring that themselves. */

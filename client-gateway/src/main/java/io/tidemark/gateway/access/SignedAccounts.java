@@ -2,10 +2,8 @@ package io.tidemark.gateway.access;
 
 import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.subject.AccountWays;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,8 +26,9 @@ public final class SignedAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(SignedAccounts.class);
     private static final int MAX_RETRY_SECONDS = 120;
 
-    private final Set<String> operators;
+    private final TrustedOperators operators;
     private final AccountTokens tokens;
+    private volatile @Nullable SignedAccount bootstrap;
     private volatile BiConsumer<String, AccountWays> sharing = (account, ways) -> {};
     private final Map<String, SignedAccount> known = new ConcurrentHashMap<>();
     /** Accounts with a newer token: until that is read, their connected clients keep the old one's limits. */
@@ -46,40 +46,26 @@ public final class SignedAccounts {
 
     private long nextShare = Long.MAX_VALUE;
 
-    /**
-     * @param operators public keys that may sign accounts
-     * @param tokens of the accounts
-     */
-    SignedAccounts(Set<String> operators, AccountTokens tokens, LongSupplier epochSeconds) {
-        this.operators = Set.copyOf(operators);
+    public SignedAccounts(TrustedOperators operators, AccountTokens tokens, LongSupplier epochSeconds) {
+        this.operators = operators;
         this.tokens = tokens;
         this.epochSeconds = epochSeconds;
     }
 
-    /**
-     * Those that these operators sign.
-     *
-     * @param operators their JWTs; throws {@link IllegalArgumentException} for one that is none
-     */
-    public static SignedAccounts of(List<String> operators, AccountTokens tokens) {
-        Set<String> keys = new HashSet<>();
-        for (String operator : operators) {
-            Jwt jwt = Jwt.read(Jwt.inFile(operator))
-                    .filter(token -> token.is("operator") && Nkeys.isPublic(Nkeys.Kind.OPERATOR, token.subject()))
-                    .orElseThrow(() -> new IllegalArgumentException("expected an operator JWT"));
-            if (!jwt.nats().flag("strict_signing_key_usage")) {
-                keys.add(jwt.subject());
-            }
-            keys.addAll(jwt.nats().texts("signing_keys"));
-        }
-        return new SignedAccounts(keys, tokens, () -> Instant.now().getEpochSecond());
-    }
-
-    /** The system account that an operator's JWT names; empty for none. */
-    public static String systemAccount(String operator) {
-        return Jwt.read(Jwt.inFile(operator))
-                .map(jwt -> jwt.nats().text("system_account"))
-                .orElse("");
+    /** Until the system account's JWT is pushed, users that its own key has signed come in: somebody has to push it. */
+    public void bootstrapWith(String systemAccount) {
+        String token = Jwt.sign(
+                SigningKey.of(Nkeys.Kind.OPERATOR),
+                0,
+                claims -> claims.text("sub", systemAccount)
+                        .object(
+                                "nats",
+                                nats -> nats.text("type", "account")
+                                        .object(
+                                                "limits",
+                                                limits -> List.of("conn", "subs", "payload")
+                                                        .forEach(name -> limits.number(name, -1)))));
+        bootstrap = new SignedAccount(Jwt.parse(token), token, false);
     }
 
     /** Empty where nobody has such a token, or no operator of ours signed it. */
@@ -93,7 +79,10 @@ public final class SignedAccounts {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return tokens.find(key).thenApply(token -> {
-            Optional<SignedAccount> found = token.flatMap(text -> read(key, text));
+            Optional<SignedAccount> found = token.isPresent()
+                    ? read(key, token.get())
+                    : Optional.ofNullable(bootstrap)
+                            .filter(account -> account.account().name().equals(key));
             SignedAccount before = found.isPresent() ? known.put(key, found.get()) : known.remove(key);
             if (change != null) {
                 outdated.remove(key, change);
@@ -116,7 +105,8 @@ public final class SignedAccounts {
     private Optional<SignedAccount> read(String key, String token) {
         return verified(token)
                 .filter(jwt -> jwt.subject().equals(key))
-                .map(jwt -> new SignedAccount(jwt, token.strip()));
+                .map(jwt -> new SignedAccount(
+                        jwt, token.strip(), operators.strictSigners().contains(jwt.issuer())));
     }
 
     /** {@code ways} hears of an account's ways to others whenever they may have changed. Before anybody comes in. */
@@ -173,16 +163,18 @@ public final class SignedAccounts {
         }
     }
 
-    boolean isOperator(String key) {
-        return operators.contains(key);
+    TrustedOperators operators() {
+        return operators;
     }
 
-    /** The account's token, where one of the operators signed it. */
+    /** Empty if {@link TrustedOperators#account} refuses it; the log says why. */
     Optional<Jwt> verified(String token) {
-        return Jwt.read(token)
-                .filter(jwt -> jwt.is("account")
-                        && Nkeys.isPublic(Nkeys.Kind.ACCOUNT, jwt.subject())
-                        && operators.contains(jwt.issuer()));
+        try {
+            return Optional.of(operators.account(token));
+        } catch (RefusedException refused) {
+            LOG.warn("an account's JWT isn't used: {}", refused.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Reads the account unless that was done: its imports and limits hold on every node, wherever its clients are. */
@@ -219,6 +211,18 @@ public final class SignedAccounts {
     /** Empty where the account wasn't read. */
     public Optional<AccountOutline> outline(String key) {
         return Optional.ofNullable(known.get(key)).map(new SignedSharing(known, epochSeconds.getAsLong())::outline);
+    }
+
+    /** Asks for the JWTs of all known accounts again; {@code changed} hears of each that is another one now. */
+    public void refresh(Consumer<String> changed) {
+        known.forEach((key, account) -> tokens.find(key).whenComplete((token, failure) -> {
+            if (failure != null || token.isEmpty()) {
+                LOG.warn("account {} stays as it is: its JWT can't be fetched again", key, failure);
+            } else if (!token.get().equals(account.token())) {
+                changed(key);
+                changed.accept(key);
+            }
+        }));
     }
 
     /** There is another token for the account. */

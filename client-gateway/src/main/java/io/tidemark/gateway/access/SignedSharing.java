@@ -9,6 +9,7 @@ import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
 import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.SubjectMapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,13 +93,8 @@ final class SignedSharing {
         for (String source : given.names()) {
             List<Destination> destinations = new ArrayList<>();
             for (JsonObject destination : given.objects(source)) {
-                long weight = destination.number("weight", 0);
                 try {
-                    if (!destination.text("cluster").isEmpty()) {
-                        throw new IllegalArgumentException("destinations for one cluster aren't supported");
-                    }
-                    destinations.add(Destination.of(
-                            source, destination.text("subject"), weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE)));
+                    destinations.add(destination(source, destination));
                 } catch (IllegalArgumentException unusable) {
                     LOG.warn(
                             "mapping of \"{}\" of account {} can't be used: {}",
@@ -112,6 +108,35 @@ final class SignedSharing {
             }
         }
         return new SubjectMappings(mappings);
+    }
+
+    /** Throws {@link IllegalArgumentException} if it can't be used. */
+    static Destination destination(String source, JsonObject claims) {
+        if (!claims.text("cluster").isEmpty()) {
+            throw new IllegalArgumentException("destinations for one cluster aren't supported");
+        }
+        long weight = claims.number("weight", 0);
+        if (weight < 0) {
+            throw new IllegalArgumentException("a weight is negative");
+        }
+        return Destination.of(source, claims.text("subject"), weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the import's two subjects don't fit each other. */
+    static void checkImport(JsonObject wanted) {
+        mapper(wanted);
+    }
+
+    /** From the subjects of the account in which a message is published to those of the other one. */
+    private static SubjectMapper mapper(JsonObject wanted) {
+        String ours = local(wanted);
+        return wanted.text("type").equals("service")
+                ? Crossing.mapper(pattern(ours), inOrderOf(ours, exported(wanted)))
+                : Crossing.mapper(wanted.text("subject"), ours);
+    }
+
+    private static String pattern(String local) {
+        return local.replaceAll("\\$[0-9]+", "*");
     }
 
     private void add(List<Way> ways, SignedAccount account, SignedAccount exporting, JsonObject wanted) {
@@ -153,7 +178,8 @@ final class SignedSharing {
     /** An export may leave each account the subjects that have its key at one position, counted from 1. */
     private static boolean names(SignedAccount account, String subject, long position) {
         String[] tokens = subject.split("\\.", -1);
-        return position <= tokens.length
+        return position > 0
+                && position <= tokens.length
                 && tokens[(int) position - 1].equals(account.account().name());
     }
 
@@ -201,27 +227,23 @@ final class SignedSharing {
     }
 
     private static Way stream(SignedAccount account, SignedAccount exporting, JsonObject wanted) {
-        String subject = wanted.text("subject");
-        String local = local(wanted);
         return new Way(
                 exporting.account().name(),
-                subject,
-                new Crossing(account.account().name(), Crossing.mapper(subject, local), null));
+                wanted.text("subject"),
+                new Crossing(account.account().name(), mapper(wanted), null));
     }
 
     private static Way service(SignedAccount account, SignedAccount exporting, JsonObject wanted, JsonObject export) {
-        String theirs = exported(wanted);
-        String ours = local(wanted);
+
         long threshold = export.number("response_threshold", 0);
         Answers answers = new Answers(
                 !export.text("response_type").isEmpty()
                         && !export.text("response_type").equals("Singleton"),
                 threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold));
-        String pattern = ours.replaceAll("\\$[0-9]+", "*");
         return new Way(
                 account.account().name(),
-                pattern,
-                new Crossing(exporting.account().name(), Crossing.mapper(pattern, inOrderOf(ours, theirs)), answers));
+                pattern(local(wanted)),
+                new Crossing(exporting.account().name(), mapper(wanted), answers));
     }
 
     /** Their subject, whose wildcards name those of ours: {@code $2} in ours stands for their second one. */

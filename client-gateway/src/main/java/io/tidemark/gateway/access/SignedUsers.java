@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,10 +91,15 @@ public final class SignedUsers implements Authenticator {
     /** Signatures take milliseconds: an event loop has others to serve. */
     @Override
     public CompletableFuture<Verdict> judge(Presented presented) {
-        return SlowWork.ask(SlowWork.SIGNATURES, () -> judgeNow(presented));
+        return judgeAgain(presented, "");
     }
 
-    private CompletableFuture<Verdict> judgeNow(Presented presented) {
+    @Override
+    public CompletableFuture<Verdict> judgeAgain(Presented presented, String calloutJwt) {
+        return SlowWork.ask(SlowWork.SIGNATURES, () -> judgeNow(presented, calloutJwt));
+    }
+
+    private CompletableFuture<Verdict> judgeNow(Presented presented, String calloutJwt) {
         Optional<Jwt> token = userToken(presented.credentials().jwt()).or(() -> userToken(admittance.sentinel()));
         if (token.isEmpty()) {
             return VIOLATION;
@@ -106,7 +112,8 @@ public final class SignedUsers implements Authenticator {
             return VIOLATION;
         }
         return accounts.find(key)
-                .thenCompose(account -> account.map(found -> callOut(found, presented, judge(presented, jwt, found)))
+                .thenCompose(account -> account.map(
+                                found -> callOut(found, presented, calloutJwt, judge(presented, jwt, found)))
                         .orElse(VIOLATION));
     }
 
@@ -114,7 +121,8 @@ public final class SignedUsers implements Authenticator {
         return Jwt.read(text).filter(jwt -> jwt.is("user") && Nkeys.isUser(jwt.subject()));
     }
 
-    private CompletableFuture<Verdict> callOut(SignedAccount account, Presented presented, Verdict verdict) {
+    private CompletableFuture<Verdict> callOut(
+            SignedAccount account, Presented presented, String calloutJwt, Verdict verdict) {
         Callout callout = account.callout();
         if (callout.users().isEmpty() || !(verdict instanceof Admitted admitted)) {
             return CompletableFuture.completedFuture(verdict);
@@ -125,11 +133,12 @@ public final class SignedUsers implements Authenticator {
         }
         return service.judge(
                 new Question(callout, presented, user, admittance.patience(), account::isSignedBy),
-                jwt -> place(callout, jwt, presented.connection()));
+                calloutJwt,
+                jwt -> place(callout, jwt, presented));
     }
 
     /** Finds the account that the service has signed the user for. */
-    private CompletableFuture<User> place(Callout callout, Jwt jwt, ConnectionType connection) {
+    private CompletableFuture<User> place(Callout callout, Jwt jwt, Presented presented) {
         String issuerAccount = jwt.nats().text("issuer_account");
         String key = issuerAccount.isEmpty() ? jwt.issuer() : issuerAccount;
         RefusedException.unless(
@@ -139,25 +148,23 @@ public final class SignedUsers implements Authenticator {
         return accounts.find(key).thenApply(found -> {
             SignedAccount account = found.orElseThrow(() -> new RefusedException("No valid account \"" + key
                     + "\" for auth callout response on account \"" + callout.account() + "\": account missing"));
-            return placed(jwt, account, connection);
+            return placed(jwt, account, presented);
         });
     }
 
-    private User placed(Jwt jwt, SignedAccount account, ConnectionType connection) {
+    private User placed(Jwt jwt, SignedAccount account, Presented presented) {
+        long now = epochSeconds.getAsLong();
+        String name = account.account().name();
         UserToken token = UserToken.of(jwt, account);
-        OptionalLong until = token.until(epochSeconds.getAsLong());
         RefusedException.unless(
-                account.isSignedBy(jwt.issuer()), "User JWT issuer \"" + jwt.issuer() + "\" is not known");
+                account.maySignUsers(jwt.issuer()), "User JWT issuer \"" + jwt.issuer() + "\" is not known");
         RefusedException.unless(
                 token.hasOneSetOfRights(), "User JWT is not valid: scoped users require no permissions or limits set");
-        RefusedException.unless(!token.isForProxies(), "Proxy connection required");
         RefusedException.unless(
-                until.isPresent(),
-                "Authorized user on account \"" + account.account().name() + "\" outside of valid connect times");
-        RefusedException.unless(
-                token.permits(connection),
-                "Authorized user on account \"" + account.account().name() + "\" using invalid connection type");
-        User user = user(token, account, until.orElseThrow());
+                admittance.isOpenTo(name), "Account \"" + name + "\" not listed as operator pinned account");
+        RefusedException.unless(account.isValidAt(now), "Account \"" + name + "\" has expired, or isn't valid yet");
+        RefusedException.unless(!account.hasRevoked(jwt), "Authorized user on account \"" + name + "\" is revoked");
+        User user = user(token, account, token.checkCallout(presented, name, now), token::calloutBounds);
         return jwt.name().isEmpty() ? user : user.named(jwt.name());
     }
 
@@ -175,7 +182,8 @@ public final class SignedUsers implements Authenticator {
         UserToken token = UserToken.of(jwt, account);
         OptionalLong until = token.until(now);
         boolean isFine = jwt.isValidAt(now)
-                && account.isSignedBy(jwt.issuer())
+                && account.isValidAt(now)
+                && account.maySignUsers(jwt.issuer())
                 && token.hasOneSetOfRights()
                 && token.permits(presented.connection())
                 && !token.isForProxies()
@@ -187,19 +195,20 @@ public final class SignedUsers implements Authenticator {
 
     private static Verdict admit(UserToken token, SignedAccount account, long until) {
         try {
-            return new Admitted(user(token, account, until));
+            return new Admitted(user(token, account, until, token::bounds));
         } catch (RefusedException unfilled) {
             LOG.warn("user {} is refused: {}", token.jwt().subject(), unfilled.getMessage());
             return Verdict.VIOLATION;
         }
     }
 
-    private static User user(UserToken token, SignedAccount account, long until) {
+    private static User user(
+            UserToken token, SignedAccount account, long until, BiFunction<Long, Refusal, User.Bounds> bounds) {
         long expires = UserToken.sooner(until, account.expires());
         return token.user(
                 account.account().name(),
                 account.nats().object("default_permissions"),
-                token.bounds(expires, expires == until ? Refusal.USER_EXPIRED : Refusal.ACCOUNT_EXPIRED));
+                bounds.apply(expires, expires == until ? Refusal.USER_EXPIRED : Refusal.ACCOUNT_EXPIRED));
     }
 
     private static boolean hasSignedNonce(Presented presented, String key) {

@@ -1,7 +1,10 @@
 package io.tidemark.gateway.access;
 
 import io.tidemark.stream.model.Subject;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +22,22 @@ public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
         deny = List.copyOf(deny);
     }
 
+    /** The first entry that is neither a subject nor, if queues may be named, a subject and a queue. */
+    Optional<String> invalidEntry(boolean withQueues) {
+        return Stream.concat(allow == null ? Stream.empty() : allow.stream(), deny.stream())
+                .filter(entry ->
+                        !Arrays.stream(entry.split(" ", withQueues ? 2 : 1)).allMatch(Subject::isValid))
+                .findFirst();
+    }
+
     /** True where a message may be sent to the literal subject. */
     public boolean permitsPublish(String subject) {
         return (allow == null || anyMatches(allow, subject)) && !anyMatches(deny, subject);
+    }
+
+    /** True if a message may be sent to each subject that this valid one covers. */
+    public boolean permitsPublishToAll(String subject) {
+        return permitsSubscription(subject, "") && !mustFilter(subject, "");
     }
 
     /** True where the subject, which may hold wildcards, may be subscribed to. {@code queue} is empty for none. */
@@ -30,7 +46,7 @@ public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
             return true;
         }
         Subject wanted = new Subject(subject);
-        return (allow == null || isAllowed(allow, wanted, queue)) && !anyCovers(deny, wanted, queue);
+        return (allow == null || isAllowed(allow, wanted, queue)) && !isDenied(wanted, queue);
     }
 
     /** True where some of what the permitted subscription matches must not be seen. */
@@ -66,24 +82,28 @@ public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
         return false;
     }
 
-    /** Where entries name queues for the subject, a queue has to be one of these. */
+    /** If entries name queues for the subject, a queue has to be one of these. */
     private static boolean isAllowed(List<String> entries, Subject wanted, String queue) {
-        boolean isNamed = !queue.isEmpty()
-                && entries.stream()
-                        .anyMatch(entry ->
-                                entry.indexOf(' ') >= 0 && subjectOf(entry).covers(wanted));
-        return isNamed
-                ? anyCovers(
-                        entries.stream()
-                                .filter(entry -> entry.indexOf(' ') >= 0)
-                                .toList(),
-                        wanted,
-                        queue)
-                : anyCovers(entries, wanted, queue);
+        boolean isPlainAllowed = false;
+        boolean namesQueues = false;
+        for (String entry : entries) {
+            if (subjectOf(entry).covers(wanted)) {
+                int blank = entry.indexOf(' ');
+                if (blank < 0) {
+                    isPlainAllowed = true;
+                } else if (!queue.isEmpty()) {
+                    namesQueues = true;
+                    if (queueFits(entry, queue) && queueOf(entry).covers(new Subject(queue))) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return isPlainAllowed && !namesQueues;
     }
 
-    private static boolean anyCovers(List<String> entries, Subject wanted, String queue) {
-        for (String entry : entries) {
+    private boolean isDenied(Subject wanted, String queue) {
+        for (String entry : deny) {
             if (queueFits(entry, queue) && subjectOf(entry).covers(wanted)) {
                 return true;
             }
@@ -93,9 +113,11 @@ public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
 
     /** An entry without a queue is about any. */
     private static boolean queueFits(String entry, String queue) {
-        int blank = entry.indexOf(' ');
-        return blank < 0
-                || !queue.isEmpty() && new Subject(entry.substring(blank + 1).strip()).matches(queue);
+        return entry.indexOf(' ') < 0 || (!queue.isEmpty() && queueOf(entry).matches(queue));
+    }
+
+    private static Subject queueOf(String entry) {
+        return new Subject(entry.substring(entry.indexOf(' ') + 1).strip());
     }
 
     private static Subject subjectOf(String entry) {

@@ -33,7 +33,7 @@ final class SubjectTemplate {
     List<String> allowed(List<String> subjects) {
         List<String> filled = new ArrayList<>();
         for (String subject : subjects) {
-            fill(subject).stream().filter(Subject::isValid).forEach(filled::add);
+            fill(subject).stream().filter(entry -> isUsable(subject, entry)).forEach(filled::add);
             check(filled.size());
         }
         return filled;
@@ -44,13 +44,18 @@ final class SubjectTemplate {
         List<String> filled = new ArrayList<>();
         for (String subject : subjects) {
             List<String> all = fill(subject);
-            if (all.isEmpty() || !all.stream().allMatch(Subject::isValid)) {
+            if (all.isEmpty() || !all.stream().allMatch(entry -> isUsable(subject, entry))) {
                 throw new RefusedException("generated invalid subject \"" + subject + "\"");
             }
             filled.addAll(all);
             check(filled.size());
         }
         return filled;
+    }
+
+    /** An entry without a function may name a queue. A blank in a value must not make one. */
+    private static boolean isUsable(String template, String filled) {
+        return filled.equals(template) || Subject.isValid(filled);
     }
 
     private List<String> fill(String subject) {

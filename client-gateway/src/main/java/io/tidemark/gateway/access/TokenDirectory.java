@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A directory with a file for each account: its public key and {@code .jwt}. Any thread. */
-public final class TokenDirectory implements AccountTokens {
+public final class TokenDirectory extends TokenStore {
     private static final String SUFFIX = ".jwt";
 
     private final Path directory;
@@ -111,20 +111,15 @@ public final class TokenDirectory implements AccountTokens {
         }
     }
 
-    /**
-     * Stores the token. Whoever reads meanwhile sees the old or the new one whole.
-     *
-     * @return false where the same or a newer one is there
-     */
-    synchronized boolean store(Jwt jwt, String token) {
-        Optional<Jwt> present = read(jwt.subject()).flatMap(Jwt::read);
-        boolean isOld = present.isPresent() && present.get().issuedAt() > jwt.issuedAt();
-        if (isOld || read(jwt.subject()).equals(Optional.of(token.strip()))) {
-            return false;
-        }
+    /** A reader sees the old or the new one whole. */
+    @Override
+    synchronized Stored store(Jwt jwt, String token) {
+        Stored stored = compare(jwt, token, read(jwt.subject()));
         try {
-            DurableFiles.write(file(jwt.subject()), token);
-            return true;
+            if (stored == Stored.NEW) {
+                DurableFiles.write(file(jwt.subject()), token);
+            }
+            return stored;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -149,6 +144,16 @@ public final class TokenDirectory implements AccountTokens {
     boolean hasDeleted(Jwt jwt) {
         return read(deleted(jwt.subject())).flatMap(Jwt::read).stream()
                 .anyMatch(former -> former.issuedAt() >= jwt.issuedAt());
+    }
+
+    /** The same tokens, without those that were deleted here. Other nodes don't answer for a deleted account: that is no failure. */
+    public AccountTokens withoutDeleted(AccountTokens others) {
+        return account -> others.find(account)
+                .exceptionallyCompose(failure -> Files.exists(deleted(account))
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(token -> token.filter(
+                        text -> Jwt.read(text).filter(this::hasDeleted).isEmpty()));
     }
 
     /** The accounts whose tokens are here. */

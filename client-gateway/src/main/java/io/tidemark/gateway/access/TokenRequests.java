@@ -1,7 +1,6 @@
 package io.tidemark.gateway.access;
 
 import io.tidemark.gateway.json.Json;
-import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.storage.Bytes;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
  * What the system account may ask of a {@link TokenDirectory}: {@code nsc push} and its like. Every node answers for itself.
@@ -22,22 +20,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class TokenRequests {
     /** The subjects that requests come to. */
-    public static final List<String> SUBJECTS = List.of("$SYS.REQ.CLAIMS.*", "$SYS.REQ.ACCOUNT.*.CLAIMS.*");
+    public static final List<String> SUBJECTS =
+            List.of("$SYS.REQ.CLAIMS.*", "$SYS.REQ.ACCOUNT.*.CLAIMS.*", "$SYS.ACCOUNT.*.CLAIMS.UPDATE");
 
     /** Those of the {@link #SUBJECTS} that a cache hears: it has only some tokens, so it answers no questions about them. */
-    public static final List<String> CHANGES =
-            List.of("$SYS.REQ.CLAIMS.UPDATE", "$SYS.REQ.CLAIMS.DELETE", "$SYS.REQ.ACCOUNT.*.CLAIMS.UPDATE");
+    public static final List<String> CHANGES = Stream.concat(
+                    TokenUpdates.SUBJECTS.stream(), Stream.of("$SYS.REQ.CLAIMS.DELETE"))
+            .toList();
 
     /** Asks for all tokens. */
     public static final String PACK = "$SYS.REQ.CLAIMS.PACK";
 
-    private static final Logger LOG = LoggerFactory.getLogger(TokenRequests.class);
-
     private final TokenDirectory directory;
     private final SignedAccounts accounts;
     private final boolean allowDelete;
-    private final Consumer<Json> server;
-    private final Consumer<String> changed;
+    private final String systemAccount;
+    private final TokenUpdates updates;
 
     /**
      * @param server writes what says which node answers
@@ -47,13 +45,14 @@ public final class TokenRequests {
             TokenDirectory directory,
             SignedAccounts accounts,
             boolean allowDelete,
+            String systemAccount,
             Consumer<Json> server,
             Consumer<String> changed) {
         this.directory = directory;
         this.accounts = accounts;
         this.allowDelete = allowDelete;
-        this.server = server;
-        this.changed = changed;
+        this.systemAccount = systemAccount;
+        updates = new TokenUpdates(directory, accounts, server, changed);
     }
 
     /** The answers, in order; none for a request that isn't for this node. */
@@ -62,31 +61,16 @@ public final class TokenRequests {
         String text = body.utf8();
         try {
             return switch (tokens[tokens.length - 1]) {
-                case "UPDATE" -> List.of(update(text));
+                case "UPDATE" -> updates.answer(subject, body);
                 case "LOOKUP" -> lookUp(tokens[3]);
-                case "LIST" -> List.of(done(json -> json.texts("data", directory.accounts())));
+                case "LIST" -> List.of(updates.done(json -> json.texts("data", directory.accounts())));
                 case "PACK" -> !body.isEmpty() && body.equals(digest()) ? List.of() : pack();
                 case "DELETE" -> List.of(delete(text));
                 default -> List.of();
             };
         } catch (UncheckedIOException failed) {
-            LOG.error("an account's token can't be read or written: {}", String.valueOf(failed.getCause()));
-            return List.of(refused("", String.valueOf(failed.getMessage())));
+            return List.of(updates.failed(failed));
         }
-    }
-
-    private Bytes update(String token) {
-        Optional<Jwt> jwt = accounts.verified(token);
-        if (jwt.isEmpty()) {
-            return refused("", "jwt update resulted in error - not an account JWT of a trusted operator");
-        }
-        directory.store(jwt.get(), token.strip());
-        String account = jwt.get().subject();
-        accounts.changed(account);
-        changed.accept(account);
-        return done(json -> json.object(
-                "data",
-                data -> data.text("account", account).number("code", 200).text("message", "jwt updated")));
     }
 
     private List<Bytes> lookUp(String account) {
@@ -129,12 +113,11 @@ public final class TokenRequests {
     public void take(Bytes packed) {
         String text = packed.utf8();
         String token = text.substring(text.indexOf('|') + 1);
-        accounts.verified(token)
-                .filter(jwt -> !directory.hasDeleted(jwt) && directory.store(jwt, token))
-                .ifPresent(jwt -> {
-                    accounts.changed(jwt.subject());
-                    changed.accept(jwt.subject());
-                });
+        if (!token.isEmpty()) { // The last message of a pack is empty.
+            accounts.verified(token)
+                    .filter(jwt -> !directory.hasDeleted(jwt) && directory.store(jwt, token) == TokenStore.Stored.NEW)
+                    .ifPresent(jwt -> updates.changed(jwt.subject()));
+        }
     }
 
     /** Each account with its token, and an empty message at the end. */
@@ -150,37 +133,25 @@ public final class TokenRequests {
     /** The request is a JWT of an operator that names the accounts. */
     private Bytes delete(String token) {
         if (!allowDelete) {
-            return refused("", "delete accounts request by an operator is not enabled: see allow_delete");
+            return updates.refused("", "delete accounts request by an operator is not enabled: see allow_delete");
         }
-        Optional<Jwt> jwt = Jwt.read(token).filter(request -> accounts.isOperator(request.issuer()));
+        Optional<Jwt> jwt = Jwt.read(token)
+                .filter(request -> accounts.operators().signers().contains(request.issuer())
+                        && request.subject().equals(request.issuer()));
         if (jwt.isEmpty()) {
-            return refused("", "delete accounts request isn't signed by a trusted operator");
+            return updates.refused("", "delete accounts request isn't self signed by a trusted operator");
         }
-        JsonObject request = jwt.get().nats();
-        List<String> deleted = request.texts("accounts").stream()
-                .filter(account -> Nkeys.isPublic(Nkeys.Kind.ACCOUNT, account) && directory.delete(account))
-                .toList();
-        deleted.forEach(account -> {
-            accounts.changed(account);
-            changed.accept(account);
-        });
-        return done(json -> json.object(
+        List<String> named = jwt.get().nats().texts("accounts");
+        if (!named.stream().allMatch(Nkeys::isAccount)) {
+            return updates.refused(
+                    "", "delete accounts request is malformed: it names something that isn't an account's key");
+        }
+        if (named.contains(systemAccount)) {
+            return updates.refused("", "not allowed to delete system account");
+        }
+        List<String> deleted = named.stream().filter(directory::delete).toList();
+        deleted.forEach(updates::changed);
+        return updates.done(json -> json.object(
                 "data", data -> data.number("code", 200).text("message", "deleted " + deleted.size() + " accounts")));
-    }
-
-    private Bytes done(Consumer<Json> data) {
-        return Json.object(json -> {
-            json.object("server", server);
-            data.accept(json);
-        });
-    }
-
-    private Bytes refused(String account, String why) {
-        return Json.object(json -> json.object("server", server)
-                .object(
-                        "error",
-                        error -> error.textIfAny("account", account)
-                                .number("code", 500)
-                                .text("description", why)));
     }
 }

@@ -74,6 +74,20 @@ record UserToken(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template)
         return one == 0 ? other : other == 0 ? one : Math.min(one, other);
     }
 
+    /**
+     * Checks what a JWT of an auth callout says about the connection. Throws {@link RefusedException}.
+     *
+     * @return as {@link #until}
+     */
+    long checkCallout(Presented presented, String account, long now) {
+        String user = "Authorized user on account \"" + account + "\" ";
+        RefusedException.unless(jwt.isValidAt(now), "Error validating user JWT: claim is expired");
+        RefusedException.unless(!isForProxies(), "Proxy connection required");
+        RefusedException.unless(permits(presented.connection()), user + "using invalid connection type");
+        RefusedException.unless(permitsAddress(presented.applicant().address()), user + "from invalid source address");
+        return until(now).orElseThrow(() -> new RefusedException(user + "outside of valid connect times"));
+    }
+
     boolean isBearer() {
         return rights.flag("bearer_token");
     }
@@ -86,25 +100,38 @@ record UserToken(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template)
     /**
      * The user in its account. Throws {@link RefusedException}.
      *
-     * @param defaults permissions where the token has none
+     * @param defaults the permissions of a token that has none
      */
     User user(String account, JsonObject defaults, User.Bounds bounds) {
-        boolean hasOwn = !rights.object("pub").isEmpty()
-                || !rights.object("sub").isEmpty()
-                || !rights.object("resp").isEmpty();
+        boolean hasOwn = !rights.isBlank("pub") || !rights.isBlank("sub") || rights.hasObject("resp");
         JsonObject permissions = hasOwn ? rights : defaults;
-        boolean answersOnly = !permissions.object("resp").isEmpty();
+        boolean answersOnly = permissions.hasObject("resp");
+        SubjectRules publish = rules(permissions.object("pub"), answersOnly);
+        SubjectRules subscribe = rules(permissions.object("sub"), false);
+        publish.invalidEntry(false).or(() -> subscribe.invalidEntry(true)).ifPresent(entry -> {
+            throw new RefusedException("permission \"" + entry + "\" is invalid");
+        });
         return new User(
                 jwt.subject(),
                 account,
-                rules(permissions.object("pub"), answersOnly),
-                rules(permissions.object("sub"), false),
+                publish,
+                subscribe,
                 answersOnly ? responses(permissions.object("resp")) : null,
                 bounds);
     }
 
+    /** For a JWT that a client has shown. The jwt library leaves a limit of 0 out, and writes unlimited as -1. In a scope's template it reads a limit that is left out as unlimited. */
     User.Bounds bounds(long expires, Refusal expiry) {
-        return new User.Bounds(rights.number("subs", -1), rights.number("payload", -1), expires, expiry);
+        return bounds(expires, expiry, jwt.isOfVersion2() && template == null ? 0 : -1);
+    }
+
+    /** For a JWT of an auth callout. nats-server applies no limits of these, so services leave them out. */
+    User.Bounds calloutBounds(long expires, Refusal expiry) {
+        return bounds(expires, expiry, -1);
+    }
+
+    private User.Bounds bounds(long expires, Refusal expiry, long leftOut) {
+        return new User.Bounds(rights.number("subs", leftOut), rights.number("payload", leftOut), expires, expiry);
     }
 
     private SubjectRules rules(JsonObject claims, boolean answersOnly) {
@@ -119,7 +146,7 @@ record UserToken(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template)
         long max = claims.number("max", 0);
         long nanos = claims.number("ttl", 0);
         return new User.Responses(
-                max == 0 ? User.Responses.DEFAULT.max() : (int) max,
+                max == 0 ? User.Responses.DEFAULT.max() : (int) Math.max(-1, Math.min(max, Integer.MAX_VALUE)),
                 nanos == 0 ? User.Responses.DEFAULT.expires() : Duration.ofNanos(nanos));
     }
 }

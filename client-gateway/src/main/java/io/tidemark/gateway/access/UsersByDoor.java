@@ -48,4 +48,9 @@ public record UsersByDoor(Authenticator others, Map<ConnectionType, Authenticato
     public CompletableFuture<Verdict> judge(Presented presented) {
         return behind(presented.connection()).judge(presented);
     }
+
+    @Override
+    public CompletableFuture<Verdict> judgeAgain(Presented presented, String calloutJwt) {
+        return behind(presented.connection()).judgeAgain(presented, calloutJwt);
+    }
 }

@@ -14,7 +14,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
@@ -44,7 +43,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     /** Sixteen bytes in Base64. */
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
 
-    private static final int MAX_REQUEST_BYTES = 16 << 10;
+    private static final int MAX_BODY_BYTES = 16 << 10;
     private static final int COMPRESSION_LEVEL = 1;
     /** Deflate makes at most 1032 bytes of one. */
     private static final int MAX_INFLATED = 1032 * FrameSplitter.MAX_BYTES;
@@ -59,7 +58,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     static void addTo(ChannelPipeline pipeline, WebSocketSettings settings) {
-        pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(MAX_REQUEST_BYTES));
+        pipeline.addLast(HttpEndpoint.codec(), new HttpObjectAggregator(MAX_BODY_BYTES));
         if (settings.compression()) {
             pipeline.addLast(new WebSocketServerExtensionHandler(new PerMessageDeflateServerExtensionHandshaker(
                     COMPRESSION_LEVEL, false, 15, true, true, MAX_INFLATED)));
@@ -78,7 +77,9 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         HttpHeaders headers = request.headers();
         boolean encrypted = context.pipeline().get(SslHandler.class) != null;
-        String fault = request.decoderResult().isSuccess() ? fault(headers) : "invalid request";
+        String fault = request.decoderResult().isSuccess()
+                ? fault(headers)
+                : "invalid request: " + request.decoderResult().cause().getMessage();
         if (request.decoderResult().isSuccess() && !request.method().equals(HttpMethod.GET)) {
             refuse(context, HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
         } else if (!fault.isEmpty()) {

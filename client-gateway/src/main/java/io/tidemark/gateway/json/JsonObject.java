@@ -2,9 +2,11 @@ package io.tidemark.gateway.json;
 
 import io.tidemark.gateway.json.JsonTree.JsonNumber;
 import io.tidemark.storage.Bytes;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** An object that others wrote, read with the defaults that they leave out: a value of another type counts as left out. */
@@ -27,9 +29,34 @@ public record JsonObject(Map<?, ?> fields) {
     }
 
     public long number(String name, long otherwise) {
-        return fields.get(name) instanceof JsonNumber number && number.text().matches("-?[0-9]{1,18}")
-                ? Long.parseLong(number.text())
-                : otherwise;
+        return whole(fields.get(name)).orElse(otherwise);
+    }
+
+    private static OptionalLong whole(@Nullable Object value) {
+        if (!(value instanceof JsonNumber number) || !number.text().matches("-?[0-9]{1,19}")) {
+            return OptionalLong.empty();
+        }
+        BigInteger whole = new BigInteger(number.text());
+        return whole.bitLength() < Long.SIZE ? OptionalLong.of(whole.longValue()) : OptionalLong.empty();
+    }
+
+    /** {@code text}, {@code number} (a whole one of 64 bits), {@code flag}, {@code list}, {@code object}, {@code null} or {@code other}. */
+    public static String typeOf(Object value) {
+        if (value instanceof JsonNumber) {
+            return whole(value).isPresent() ? "number" : "other";
+        } else if (value instanceof String) {
+            return "text";
+        } else if (value instanceof Boolean) {
+            return "flag";
+        } else if (value instanceof List) {
+            return "list";
+        }
+        return value instanceof Map ? "object" : "null";
+    }
+
+    /** True if the field is an object, also an empty one. */
+    public boolean hasObject(String name) {
+        return fields.get(name) instanceof Map;
     }
 
     public boolean flag(String name) {

@@ -60,9 +60,8 @@ final class Admission {
     }
 
     /** What INFO says to this client. */
-    ServerInfo info() {
-        ServerInfo info = doorway.info(setup.sessions(), nonce);
-        return info.with(users().isRequired(), info.maxPayload());
+    ServerInfo info(long maxPayload) {
+        return doorway.info(setup.sessions(), nonce).with(users().isRequired(), maxPayload);
     }
 
     /** The user of a client without credentials, if there is one; servers always need credentials. */
@@ -92,9 +91,15 @@ final class Admission {
 
     /** Judges what the client shows; however long that takes, its time isn't running any more. */
     CompletableFuture<Verdict> judge(ConnectOptions said) {
+        return judgeAgain(said, "");
+    }
+
+    /** See {@link Authenticator#judgeAgain}. */
+    CompletableFuture<Verdict> judgeAgain(ConnectOptions said, String calloutJwt) {
         stop();
         Authenticator now = users();
-        CompletableFuture<Verdict> verdict = now.judge(doorway.door().present(channel, id, said, nonce));
+        CompletableFuture<Verdict> verdict =
+                now.judgeAgain(doorway.door().present(channel, id, said, nonce), calloutJwt);
         judge = now;
         judgement = verdict;
         return verdict;

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.memory.HeapBudget;
@@ -39,6 +40,11 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     /** Servers show JWTs, and name many queue groups. */
     private static final int LEAF_CONTROL_LINE = 64 << 10;
 
+    /** What may wait while a login is judged. Reading stops then, but what was read may unpack to a thousand times its size. */
+    private static final int BEFORE_LOGIN_BYTES = 8 << 20;
+
+    private static final int BEFORE_LOGIN_BYTES_IF_FULL = 128 << 10;
+
     private final long id;
     private final Channel channel;
     private final GatewayLoop loop;
@@ -68,7 +74,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     private boolean toldConnectInfo;
     private boolean decoding;
 
-    /** What the decoder holds of a message that isn't complete. */
+    /** What the decoder holds of a message that isn't complete, and what waits for the end of the login. */
     private volatile int unfinishedBytes;
 
     private final HeapBudget.Meter unfinished;
@@ -155,7 +161,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         if (visit != null) {
             setup.sessions().add(this);
             client.actAs(visit.user());
-            pings.start();
+            pings.loggedIn();
             return;
         }
         boolean tooMany = setup.sessions().count() >= setup.limits().maxConnections();
@@ -300,6 +306,10 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
         stats.lastActivityMillis = setup.wallMillis().getAsLong();
         trace.look();
         pings.active();
+        if (closed != null) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
         unread.addLast(bytes((ByteBuf) message));
         Burst.of(decodeUnread);
         gate.heedCongestion();
@@ -331,7 +341,15 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     }
 
     private void countUnfinished() {
-        int held = closed == null ? decoder.heldBytes() : 0;
+        long waiting = 0;
+        for (ByteBuffer bytes : unread) {
+            waiting += bytes.capacity();
+        }
+        if (waiting > (setup.memory().isExceeded() ? BEFORE_LOGIN_BYTES_IF_FULL : BEFORE_LOGIN_BYTES)) {
+            fail("maximum data before the end of the login exceeded", CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
+        int held = closed == null ? decoder.heldBytes() + (int) waiting : 0;
         if (held != unfinishedBytes) {
             unfinishedBytes = held;
             unfinished.holds(held);
@@ -348,6 +366,9 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
             trace.in(said);
         }
         ClientOp op = leaf == null ? said : leaf.hear(said);
+        if ((op instanceof ClientOp.Publish || op instanceof ClientOp.Subscribe) && !login.mayAct()) {
+            return;
+        }
         if (op instanceof ClientOp.Publish publish) {
             stats.in(publish.headers().size() + publish.payload().size());
             publishing.publish(publish);
@@ -414,6 +435,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
 
     /** Its CONNECT was right. */
     void admitted() {
+        pings.loggedIn();
         decoder.headersAllowed(client.options().delivery().headers());
         speaker.ok();
         if (leaf != null) {
@@ -445,7 +467,7 @@ final class ClientSession extends ChannelInboundHandlerAdapter implements Receiv
     void sendInfo(boolean connectInfo) {
         String account = client.account();
         ServerInfo info = admission
-                .info()
+                .info(client.user() == null ? setup.limits().maxPayload() : client.maxPayload())
                 .forClient(new ServerInfo.Client(
                         id,
                         description.address(),

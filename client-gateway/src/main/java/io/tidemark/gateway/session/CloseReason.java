@@ -20,6 +20,7 @@ public enum CloseReason {
     MESSAGE_HEADER_VIOLATION("Message Header Violation"),
     KICKED("Kicked"),
     TOO_MANY_OF_ACCOUNT("Maximum Account Connections Exceeded"),
+    TOO_MANY_SUBSCRIPTIONS("Maximum Subscriptions Exceeded"),
     TLS_HANDSHAKE("TLS Handshake Failure"),
     AUTHENTICATION_EXPIRED("Authentication Expired"),
     ACCOUNT_CHANGED("Client Closed"),

@@ -136,11 +136,16 @@ final class KnownClient {
     /** False where it may not subscribe to anything beside the {@code present} subscriptions. On the event loop. */
     boolean maySubscribeMore(int present) {
         int max = setup.limits().maxSubscriptions();
-        long own = Objects.requireNonNull(user).bounds().maxSubscriptions();
         return (max <= 0 || present < max)
-                && (own < 0 || present < own)
-                && (account.maxSubscriptions() < 0 || present < account.maxSubscriptions())
+                && !hasTooMany(present + 1)
                 && setup.router().hasRoom(present);
+    }
+
+    /** True if so many subscriptions are more than its user or its account allows. On the event loop. */
+    boolean hasTooMany(int subscriptions) {
+        long max = ClientLimits.least(
+                Objects.requireNonNull(user).bounds().maxSubscriptions(), account.maxSubscriptions());
+        return max >= 0 && subscriptions > max;
     }
 
     /** The largest message that it may publish, headers included. On the event loop. */

@@ -26,6 +26,8 @@ final class Login {
     private final SessionSetup setup;
     private boolean isIn;
     private boolean isJudged;
+    private boolean isCounted;
+    private String calloutJwt = "";
 
     Login(ClientSession session, Admission admission, KnownClient client, GatewayLoop loop, SessionSetup setup) {
         this.session = session;
@@ -75,11 +77,11 @@ final class Login {
             refuse(Refusal.VIOLATION);
             return;
         }
-        judge(wanted);
+        await(wanted, admission.judge(wanted));
     }
 
-    private void judge(ConnectOptions wanted) {
-        CompletableFuture<Verdict> verdict = admission.judge(wanted).thenCompose(this::whenCounted);
+    private void await(ConnectOptions wanted, CompletableFuture<Verdict> judgement) {
+        CompletableFuture<Verdict> verdict = judgement.thenCompose(this::whenCounted);
         if (verdict.isDone()) {
             decide(wanted, verdict.join());
         } else {
@@ -99,7 +101,10 @@ final class Login {
         if (!session.isClosed()) {
             isJudged = false;
             if (admission.isOutdated()) {
-                judge(wanted);
+                await(
+                        wanted,
+                        admission.judgeAgain(
+                                wanted, verdict instanceof Verdict.Admitted admitted ? admitted.calloutJwt() : ""));
             } else if (verdict == null) {
                 LOG.error("{} - credentials can't be judged", session, failure);
                 refuse(Refusal.VIOLATION);
@@ -116,6 +121,7 @@ final class Login {
             // A client that was never let in isn't told why.
             refuse(isIn ? refused.why() : Refusal.VIOLATION);
         } else if (verdict instanceof Verdict.Admitted admitted) {
+            calloutJwt = admitted.calloutJwt();
             admit(wanted, admitted.user());
         }
     }
@@ -155,6 +161,17 @@ final class Login {
         }
     }
 
+    /** A client that needs no credentials may leave CONNECT out. It counts against its account's connections all the same. */
+    boolean mayAct() {
+        if (!isIn && !isCounted) {
+            isCounted = true;
+            if (client.isOneTooMany()) {
+                tooMany();
+            }
+        }
+        return !session.isClosed();
+    }
+
     private void tooMany() {
         session.fail("maximum account active connections exceeded", CloseReason.TOO_MANY_OF_ACCOUNT);
     }
@@ -169,7 +186,7 @@ final class Login {
     /** Other settings hold: looks whether the client may stay, and what it may do. */
     void judgeAgain() {
         if (!session.isClosed() && client.user() != null && !isJudged) {
-            admission.judge(client.options()).whenCompleteAsync(this::keep, loop.eventLoop());
+            admission.judgeAgain(client.options(), calloutJwt).whenCompleteAsync(this::keep, loop.eventLoop());
         }
     }
 
@@ -184,11 +201,18 @@ final class Login {
         } else if (!(verdict instanceof Verdict.Admitted admitted)) {
             refuse(verdict instanceof Verdict.Refused refused ? refused.why() : Refusal.VIOLATION);
         } else if (admitted.user().account().equals(before.account())) {
+            long maxPayload = client.maxPayload();
+            calloutJwt = admitted.calloutJwt();
             actAs(admitted.user());
             if (client.leavesAsSurplus()) {
                 tooMany();
+            } else if (client.hasTooMany(session.subscriptions().all().size())) {
+                session.fail("maximum subscriptions exceeded", CloseReason.TOO_MANY_SUBSCRIPTIONS);
             } else {
                 session.subscriptions().checkAll();
+                if (client.maxPayload() != maxPayload) {
+                    session.announceInfo();
+                }
             }
         } else {
             session.close(CloseReason.ACCOUNT_CHANGED);

@@ -19,6 +19,7 @@ final class PingTimer {
     private final Runnable sendPing;
     private final Runnable onStale;
     private @Nullable ScheduledFuture<?> next;
+    private boolean isLoggedIn;
     private int out;
     private long sentAt;
     private long rttNanos;
@@ -33,9 +34,18 @@ final class PingTimer {
         this.onStale = onStale;
     }
 
-    /** The first ping comes early: it measures the round trip. */
+    /** The client is watched from here on, although its CONNECT may still come. It expects no PING before the first PONG. */
     void start() {
         if (next == null) {
+            schedule(intervalNanos);
+        }
+    }
+
+    /** The first ping after the login comes early: it measures the round trip. */
+    void loggedIn() {
+        if (!isLoggedIn) {
+            isLoggedIn = true;
+            stop();
             long first = Math.min(intervalNanos, FIRST_NANOS);
             schedule(first + ThreadLocalRandom.current().nextLong(Math.max(1, first / 5)));
         }

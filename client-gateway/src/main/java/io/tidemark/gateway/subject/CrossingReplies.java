@@ -47,7 +47,7 @@ final class CrossingReplies implements Receiver.Forwarding {
         saidAtNanos = nanoTime.getAsLong() - SAY_NANOS;
     }
 
-    private record Pending(String account, String reply, Answers answers, long untilNanos) {}
+    private record Pending(String account, String exporter, String reply, Answers answers, long untilNanos) {}
 
     /** A random name, so that no other client can guess where answers go. */
     private String name() {
@@ -56,15 +56,15 @@ final class CrossingReplies implements Receiver.Forwarding {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Answers given in this account are heard from now on, also those of other nodes' clients. */
+    /** Answers given in this account are heard from now on, also those of other nodes' clients. Its name is the subscription's id. */
     synchronized void hear(String account) {
         if (accounts.add(account)) {
-            router.subscribe(account, new Subscription(this, PREFIX + node + ".*", "", "replies", false));
+            router.subscribe(account, new Subscription(this, PREFIX + node + ".*", "", account, false));
         }
     }
 
     /** The subject that stands for the asking account's reply subject in the other one. */
-    synchronized String open(String account, String reply, Answers answers) {
+    synchronized String open(String account, String exporter, String reply, Answers answers) {
         long now = nanoTime.getAsLong();
         while (!pending.isEmpty() && pending.values().iterator().next().untilNanos - now < 0) {
             forget(pending.keySet().iterator().next());
@@ -74,7 +74,13 @@ final class CrossingReplies implements Receiver.Forwarding {
         }
         String key = name();
         pending.put(
-                key, new Pending(account, reply, answers, now + answers.within().toNanos()));
+                key,
+                new Pending(
+                        account,
+                        exporter,
+                        reply,
+                        answers,
+                        now + answers.within().toNanos()));
         askers.computeIfAbsent(account, first -> new LinkedHashSet<>()).add(key);
         return PREFIX + node + "." + key;
     }
@@ -101,18 +107,34 @@ final class CrossingReplies implements Receiver.Forwarding {
         });
     }
 
-    private synchronized @Nullable Pending find(String subject) {
+    /** Null unless this account was asked, and its time to answer is still running. Each of several answers starts that time anew. */
+    private synchronized @Nullable Pending find(String subject, String answering) {
         String key = subject.substring(subject.lastIndexOf('.') + 1);
         Pending asked = pending.get(key);
-        if (asked != null && !asked.answers.several()) {
-            forget(key);
+        if (asked == null || !asked.exporter.equals(answering)) {
+            return null;
         }
-        return asked;
+        long now = nanoTime.getAsLong();
+        boolean isLate = asked.untilNanos - now < 0;
+        if (isLate || !asked.answers.several()) {
+            forget(key);
+        } else {
+            pending.remove(key); // It goes to the end of the order.
+            pending.put(
+                    key,
+                    new Pending(
+                            asked.account,
+                            asked.exporter,
+                            asked.reply,
+                            asked.answers,
+                            now + asked.answers.within().toNanos()));
+        }
+        return isLate ? null : asked;
     }
 
     @Override
     public boolean deliver(Subscription subscription, String to, Message message) {
-        Pending asked = find(to);
+        Pending asked = find(to, subscription.sidText());
         if (asked == null) {
             return false;
         }

@@ -275,7 +275,13 @@ final class Deliveries {
 
     private static boolean takes(Subscription subscription, Asked asked) {
         Receiver receiver = subscription.receiver();
-        if (receiver == asked.origin && !receiver.wantsEcho() || !receiver.maySee(subscription, asked.to)) {
+        if (receiver == asked.origin && !receiver.wantsEcho()) {
+            return false;
+        }
+        // A consumer's message shows the subject that it was stored under.
+        if (subscription.isFiltered()
+                && !(receiver.maySee(subscription, asked.to)
+                        && receiver.maySee(subscription, asked.message.subject()))) {
             return false;
         }
         if (asked.trace != null) {

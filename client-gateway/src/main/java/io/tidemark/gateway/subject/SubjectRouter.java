@@ -383,7 +383,7 @@ public final class SubjectRouter {
         Crossing.Answers answers = crossing.answers();
         String reply = answers == null || message.reply().isEmpty()
                 ? message.reply()
-                : replies.open(from, message.reply(), answers);
+                : replies.open(from, crossing.account(), message.reply(), answers);
         RouteCache cache = cacheHere(crossing.account());
         Match there = match(cache, subject);
         Bytes headers = answers == null ? message.headers() : withSender(from, message.headers());
@@ -442,7 +442,7 @@ public final class SubjectRouter {
     /** Offers messages for plain subscribers to the one that the subject has; where it has several, to none. */
     public void deliver(RouteCache cache, String to, MessageRun run) {
         Subscription only = match(cache, to).onlyPlain();
-        if (only != null && only.receiver().maySee(only, to)) {
+        if (only != null && !only.isFiltered()) {
             only.receiver().take(only, run);
         }
     }

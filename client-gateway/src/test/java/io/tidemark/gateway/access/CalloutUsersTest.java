@@ -23,6 +23,7 @@ class CalloutUsersTest {
 
     private final FakeAuthService service = new FakeAuthService();
     private final SigningKey server = SigningKey.ofServer();
+    private String answered = "";
 
     private Verdict judge(String user, String password, String exchangeKey) {
         AuthConfig config = new AuthConfig(
@@ -49,7 +50,8 @@ class CalloutUsersTest {
         Credentials credentials = new Credentials(user, password, "", "", "", "");
         return new CalloutUsers(
                         new ConfiguredUsers(config, new PasswordChecks()), callout, asked, Duration.ofSeconds(2))
-                .judge(new Presented(credentials, "", List.of(), false, ConnectionType.STANDARD, APPLICANT))
+                .judgeAgain(
+                        new Presented(credentials, "", List.of(), false, ConnectionType.STANDARD, APPLICANT), answered)
                 .join();
     }
 
@@ -66,9 +68,9 @@ class CalloutUsersTest {
 
         Verdict verdict = judge("alice", "?", isSealed ? service.exchange.publicKey() : "");
 
-        assertThat(verdict)
-                .isEqualTo(new Admitted(new User(
-                        "known", "APP", new SubjectRules(List.of("ok.>"), List.of()), SubjectRules.ALL, null)));
+        assertThat(((Admitted) verdict).user())
+                .isEqualTo(
+                        new User("known", "APP", new SubjectRules(List.of("ok.>"), List.of()), SubjectRules.ALL, null));
     }
 
     @Test
@@ -120,6 +122,18 @@ class CalloutUsersTest {
         assertThat(admitted("alice").bounds().expires()).isEqualTo(FakeAuthService.NOW + 5);
     }
 
+    @Test
+    void anAnswerIsCheckedAgainWithoutAskingAgain() {
+        Admitted first = (Admitted) judge("alice", "?", "");
+        answered = first.calloutJwt();
+
+        assertThat(judge("alice", "?", "")).isEqualTo(first);
+        assertThat(judge(AuthConfig.OPEN, "alice", "?", ""))
+                .as("its account is gone")
+                .isEqualTo(Verdict.VIOLATION);
+        assertThat(service.questions).isOne();
+    }
+
     /** Answers that let nobody in. */
     private enum Flaw {
         ERROR,
@@ -131,6 +145,7 @@ class CalloutUsersTest {
         EXPIRED,
         PROXY_REQUIRED,
         OTHER_CONNECTION,
+        OTHER_NETWORK,
         ISSUER_ACCOUNT
     }
 
@@ -148,6 +163,7 @@ class CalloutUsersTest {
             case PROXY_REQUIRED -> service.rights = rights -> rights.flag("proxy_required", true);
             case OTHER_CONNECTION ->
                 service.rights = rights -> rights.texts("allowed_connection_types", List.of("WEBSOCKET"));
+            case OTHER_NETWORK -> service.rights = rights -> rights.texts("src", List.of("10.0.0.0/8"));
             case ISSUER_ACCOUNT ->
                 service.rights = rights -> rights.text("issuer_account", service.account.publicKey());
         }

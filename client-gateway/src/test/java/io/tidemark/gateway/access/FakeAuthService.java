@@ -17,6 +17,7 @@ final class FakeAuthService implements AccountRequests {
     final SigningKey account = SigningKey.of(Nkeys.Kind.ACCOUNT);
     final ExchangeKey exchange = ExchangeKey.create();
     SigningKey signer = account;
+    int questions;
     boolean isSilent;
     boolean isEmpty;
     String error = "";
@@ -31,6 +32,7 @@ final class FakeAuthService implements AccountRequests {
 
     @Override
     public CompletableFuture<Bytes> ask(String where, String subject, Bytes headers, Bytes payload, Duration patience) {
+        questions++;
         if (isSilent) {
             return CompletableFuture.failedFuture(new TimeoutException());
         }

@@ -41,7 +41,7 @@ class SignedSharingTest {
 
     private List<String> waysAt(long now) {
         SignedAccounts accounts = new SignedAccounts(
-                Set.of(token("operator")),
+                new TrustedOperators(Set.of(token("operator")), Set.of()),
                 AccountTokens.of(Map.of(token("shop"), token("shop.jwt"), token("billing"), token("billing.jwt"))),
                 () -> now);
         accounts.onSharing((account, changed) -> ways = account.equals(token("billing")) ? changed : ways);
@@ -62,7 +62,7 @@ class SignedSharingTest {
     void onlyAccountsWhoseWaysMayHaveChangedAreJoined() {
         List<String> joined = new ArrayList<>();
         SignedAccounts accounts = new SignedAccounts(
-                Set.of(token("operator")),
+                new TrustedOperators(Set.of(token("operator")), Set.of()),
                 AccountTokens.of(Map.of(
                         token("account"),
                         token("account.jwt"),
@@ -93,7 +93,7 @@ class SignedSharingTest {
               "c": [{"subject": "d", "weight": 20}, {"subject": "e", "weight": 30}],
               "f": [{"subject": "g", "cluster": "east"}], "h.*": [{"subject": "i.$2"}]}}
             """.getBytes(StandardCharsets.UTF_8)).orElseThrow();
-        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, nats), "");
+        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, nats), "", false);
 
         SubjectMappings mappings = Objects.requireNonNull(new SignedSharing(Map.of("KEY", account), 0)
                 .ways("KEY")
@@ -113,7 +113,7 @@ class SignedSharingTest {
         Map<String, CompletableFuture<Optional<String>>> found = new HashMap<>();
         found.put(token("account"), CompletableFuture.completedFuture(Optional.of(token("account.jwt"))));
         SignedAccounts accounts = new SignedAccounts(
-                Set.of(token("operator")),
+                new TrustedOperators(Set.of(token("operator")), Set.of()),
                 key -> Objects.requireNonNull(found.get(key)),
                 () -> Long.parseLong(token("now")));
         accounts.find(token("account")).join();
@@ -136,14 +136,16 @@ class SignedSharingTest {
     @Test
     void anAccountsLimitsAreKnownWithoutALogin() {
         SignedAccounts accounts = new SignedAccounts(
-                Set.of(token("operator")), AccountTokens.of(Map.of(token("account"), token("account.jwt"))), () -> 0);
+                new TrustedOperators(Set.of(token("operator")), Set.of()),
+                AccountTokens.of(Map.of(token("account"), token("account.jwt"))),
+                () -> 0);
 
         assertThat(accounts.known(token("account")).map(Account::store)).isPresent();
     }
 
     @Test
     void aLimitThatTheTokenLeavesOutIsZero() {
-        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "");
+        SignedAccount account = new SignedAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "", false);
 
         assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0, 0));
     }

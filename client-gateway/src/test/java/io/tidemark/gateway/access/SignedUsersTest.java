@@ -48,7 +48,9 @@ class SignedUsersTest {
 
     private Verdict judge(String user, String signature, ConnectionType connection) {
         SignedAccounts accounts = new SignedAccounts(
-                Set.of(token("operator")), AccountTokens.of(Map.of(token("account"), accountToken)), () -> now);
+                new TrustedOperators(Set.of(token("operator")), Set.of()),
+                AccountTokens.of(Map.of(token("account"), accountToken)),
+                () -> now);
         String shown = user.isEmpty() ? "" : token(user + ".jwt");
         Credentials credentials = new Credentials("", "", "", "", shown, signature);
         Presented presented = new Presented(credentials, token("nonce"), List.of(), false, connection, applicant);

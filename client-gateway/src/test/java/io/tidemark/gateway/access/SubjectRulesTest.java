@@ -63,6 +63,14 @@ class SubjectRulesTest {
         assertThat(rules.permitsSubscription("a.*", "")).isTrue();
     }
 
+    @Test
+    void aWildcardInAQueueCoversNoMoreThanItsTokens() {
+        SubjectRules rules = new SubjectRules(List.of("a dev.*"), List.of());
+
+        assertThat(rules.permitsSubscription("a", "dev.>")).isFalse();
+        assertThat(rules.permitsSubscription("a", "dev.one")).isTrue();
+    }
+
     private static @Nullable List<String> entries(String column) {
         return column.isBlank() ? null : entriesOrNone(column);
     }

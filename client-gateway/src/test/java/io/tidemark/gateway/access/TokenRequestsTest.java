@@ -8,13 +8,20 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenRequestsTest {
     @TempDir
@@ -36,8 +43,9 @@ class TokenRequestsTest {
 
     private TokenRequests node(String name) {
         TokenDirectory files = new TokenDirectory(directory.resolve(name), TokenDirectory.Bounds.NONE);
-        SignedAccounts accounts = new SignedAccounts(Set.of(token("operator")), files, () -> 0);
-        return new TokenRequests(files, accounts, true, server -> {}, changed::add);
+        SignedAccounts accounts =
+                new SignedAccounts(new TrustedOperators(Set.of(token("operator")), Set.of()), files, () -> 0);
+        return new TokenRequests(files, accounts, true, token("shop"), server -> {}, changed::add);
     }
 
     private static String answer(TokenRequests node, String subject, String body) {
@@ -64,6 +72,108 @@ class TokenRequestsTest {
         assertThat(answer(node("1"), "$SYS.REQ.ACCOUNT.../../x.CLAIMS.LOOKUP", ""))
                 .isEmpty();
         assertThat(changed).isEmpty();
+    }
+
+    private final SigningKey operator = SigningKey.of(Nkeys.Kind.OPERATOR);
+    private final String account = SigningKey.of(Nkeys.Kind.ACCOUNT).publicKey();
+
+    private String issuedAt(long epochSeconds) {
+        return Jwt.sign(
+                operator,
+                epochSeconds,
+                claims -> claims.text("sub", account).object("nats", nats -> nats.text("type", "account")));
+    }
+
+    private String deleting(String key) {
+        return Jwt.sign(
+                operator,
+                1,
+                claims -> claims.text("sub", operator.publicKey())
+                        .object("nats", nats -> nats.texts("accounts", List.of(key))));
+    }
+
+    @Test
+    void silenceAboutADeletedAccountMeansThatItIsGone() {
+        TokenDirectory cache = new TokenDirectory(directory, TokenDirectory.Bounds.NONE);
+        AccountTokens silent = cache.withoutDeleted(any -> CompletableFuture.failedFuture(new TimeoutException()));
+        cache.store(Jwt.parse(issuedAt(1)), issuedAt(1));
+        assertThat(silent.find(account)).isCompletedExceptionally();
+
+        cache.delete(account);
+
+        assertThat(silent.find(account)).isCompletedWithValue(Optional.empty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPushIsAppliedOrRefused(boolean hasDirectory) {
+        TokenStore store = hasDirectory
+                ? new TokenDirectory(directory, TokenDirectory.Bounds.NONE)
+                : new PushedTokens(AccountTokens.of(Map.of(account, issuedAt(1))));
+        TokenUpdates updates = new TokenUpdates(store, accounts(store), server -> {}, changed::add);
+        String newer = issuedAt(3);
+
+        assertThat(updates.answer("$SYS.ACCOUNT." + account + ".CLAIMS.UPDATE", Bytes.utf8(newer))
+                        .get(0)
+                        .utf8())
+                .contains("jwt updated");
+        assertThat(updates.answer("$SYS.REQ.CLAIMS.UPDATE", Bytes.utf8(issuedAt(2)))
+                        .get(0)
+                        .utf8())
+                .contains("issued later");
+        assertThat(updates.answer("$SYS.REQ.ACCOUNT.OTHER.CLAIMS.UPDATE", Bytes.utf8(issuedAt(4)))
+                        .get(0)
+                        .utf8())
+                .contains("subject does not match");
+        assertThat(store.find(account).join()).hasValue(newer);
+        assertThat(changed).containsExactly(account);
+    }
+
+    @Test
+    void aDeletedAccountIsGoneAlthoughItIsPreloadedAndTheSystemAccountStays() {
+        String preloaded = issuedAt(1);
+        TokenDirectory files = new TokenDirectory(directory, TokenDirectory.Bounds.NONE);
+        TokenRequests node = new TokenRequests(files, accounts(files), true, token("shop"), server -> {}, changed::add);
+        node.take(Bytes.utf8(preloaded));
+
+        assertThat(answer(node, "$SYS.REQ.CLAIMS.DELETE", deleting(account))).contains("deleted 1 accounts");
+        assertThat(answer(node, "$SYS.REQ.CLAIMS.DELETE", deleting(token("shop"))))
+                .contains("not allowed to delete system account");
+        assertThat(files.withoutDeleted(AccountTokens.of(Map.of(account, preloaded)))
+                        .find(account)
+                        .join())
+                .isEmpty();
+    }
+
+    @Test
+    void theSystemAccountExistsBeforeItIsPushed() {
+        SignedAccounts accounts = accounts(AccountTokens.of(Map.of()));
+
+        accounts.bootstrapWith(account);
+
+        assertThat(accounts.find(account).join())
+                .hasValueSatisfying(
+                        found -> assertThat(found.maySignUsers(account)).isTrue());
+        assertThat(accounts.find(token("shop")).join()).isEmpty();
+    }
+
+    @Test
+    void aRefreshFindsTheResolversNewerJwt() {
+        Map<String, String> served = new HashMap<>(Map.of(account, issuedAt(1)));
+        SignedAccounts accounts = accounts(AccountTokens.of(served));
+        accounts.need(account);
+        accounts.refresh(changed::add);
+        assertThat(changed).isEmpty();
+
+        served.put(account, issuedAt(2));
+        accounts.refresh(changed::add);
+
+        assertThat(changed).containsExactly(account);
+        assertThat(accounts.find(account).join().map(SignedAccount::token)).hasValue(served.get(account));
+    }
+
+    private SignedAccounts accounts(AccountTokens source) {
+        return new SignedAccounts(new TrustedOperators(Set.of(operator.publicKey()), Set.of()), source, () -> 0);
     }
 
     @Test

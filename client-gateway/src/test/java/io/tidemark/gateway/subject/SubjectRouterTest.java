@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SubjectRouterTest {
@@ -154,14 +155,30 @@ class SubjectRouterTest {
         CrossingReplies replies = new CrossingReplies(router, () -> 0);
         replies.hear("SERVICE");
         Crossing.Answers once = new Crossing.Answers(false, Duration.ofMinutes(2));
-        String reply = replies.open(ACCOUNT, "jobs", once);
+        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", once);
         for (int i = 0; i < CrossingReplies.MAX_PENDING; i++) {
-            replies.open("GREEDY", "inbox", once);
+            replies.open("GREEDY", "SERVICE", "inbox", once);
         }
 
         router.send("SERVICE", new Message(reply, "", Bytes.EMPTY, Bytes.EMPTY));
 
         assertThat(asker.taken).isEqualTo(1);
+    }
+
+    @Test
+    void eachOfSeveralAnswersStartsTheTimeAnew() {
+        Member asker = member();
+        AtomicLong now = new AtomicLong();
+        CrossingReplies replies = new CrossingReplies(router, now::get);
+        replies.hear("SERVICE");
+        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", new Crossing.Answers(true, Duration.ofNanos(10)));
+
+        for (long at : List.of(8L, 16L, 24L, 35L)) {
+            now.set(at);
+            router.send("SERVICE", new Message(reply, "", Bytes.EMPTY, Bytes.EMPTY));
+        }
+
+        assertThat(asker.taken).isEqualTo(3);
     }
 
     private void behindAFullLink(String node, String queue) {

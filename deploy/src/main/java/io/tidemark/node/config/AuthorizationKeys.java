@@ -83,6 +83,22 @@ final class AuthorizationKeys {
                         refused("proxy_required")));
     }
 
+    /** The {@code http_authorization} block. */
+    static NodeConfig.DoorUsers monitoring(Cell cell) {
+        Draft given = new Draft();
+        new Block<Draft>(
+                        "http_authorization",
+                        List.of(
+                                used("user/username", "", "", (draft, value) -> draft.user = value.word()),
+                                used("pass/password", "", "", (draft, value) -> draft.password = value.secret()),
+                                used("token", "", "", (draft, value) -> draft.token = value.secret())))
+                .read(cell, given);
+        if (given.user.isEmpty() != given.password.isEmpty() || given.user.isEmpty() == given.token.isEmpty()) {
+            throw cell.problems().at(cell.place(), "http_authorization needs either a user and a password, or a token");
+        }
+        return new NodeConfig.DoorUsers(given.user, given.password, given.token, "");
+    }
+
     static UserDraft user(Cell cell) {
         UserDraft user = new UserDraft();
         users().read(cell, user);

@@ -45,6 +45,7 @@ final class Draft {
 
     String monitorBasePath = "";
     boolean isMonitorEncrypted;
+    NodeConfig.DoorUsers monitorUsers = new NodeConfig.DoorUsers("", "", "", "");
 
     @Nullable
     TlsDraft tls;

@@ -34,6 +34,7 @@ public record NodeConfig(
         @Nullable LeafNodes leafNodes,
         @Nullable Listen monitor,
         String monitorBasePath,
+        DoorUsers monitorUsers,
         Logging logging,
         Files files,
         Limits limits,

@@ -1,6 +1,6 @@
 package io.tidemark.node.config;
 
-import io.tidemark.gateway.access.SignedAccounts;
+import io.tidemark.gateway.access.TrustedOperators;
 import io.tidemark.node.config.Draft.ClusterDraft;
 import io.tidemark.node.config.Draft.UserDraft;
 import io.tidemark.node.config.NodeConfig.Listen;
@@ -91,6 +91,7 @@ final class NodeConfigReader {
                 draft.leafNodes.config(),
                 monitor,
                 draft.monitorBasePath,
+                draft.monitorUsers,
                 new NodeConfig.Logging(draft.debug, draft.trace, draft.logTime, draft.logUtc, draft.logFile),
                 files,
                 limits(),
@@ -151,7 +152,7 @@ final class NodeConfigReader {
     private String systemAccount() {
         return draft.systemAccountGiven || draft.operators.isEmpty()
                 ? draft.systemAccount
-                : SignedAccounts.systemAccount(draft.operators.get(0));
+                : TrustedOperators.systemAccount(draft.operators.get(0));
     }
 
     static User user(UserDraft user, NodeConfig.@Nullable Permissions ofDefaultAccount) {

@@ -63,6 +63,11 @@ final class ServerKeys {
                                 "",
                                 "Path prefix of monitoring.",
                                 (draft, value) -> draft.monitorBasePath = value.text()),
+                        used(
+                                "http_authorization",
+                                "none",
+                                "Who may read the monitoring pages: `{ user: …, password: … }` or `{ token: … }`.",
+                                (draft, value) -> draft.monitorUsers = AuthorizationKeys.monitoring(value)),
                         used("https", "off", "The same over TLS, with the certificates of `tls`.", (draft, value) -> {
                             Listen listen = Addresses.read(value, draft.host);
                             draft.monitorHost = listen.host();
