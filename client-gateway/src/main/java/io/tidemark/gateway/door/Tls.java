@@ -67,6 +67,9 @@ public final class Tls {
     }
 
     private static SSLContext readBetweenNodes(TlsSettings settings) {
+        if (settings.mapToUser()) {
+            throw new TlsException("verify_and_map isn't supported between nodes: use pinned_certs", null);
+        }
         if (settings.authorities() == null) {
             throw new TlsException("TLS between nodes needs a ca_file: whoever it has signed is let in", null);
         }
@@ -83,7 +86,7 @@ public final class Tls {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     new KeyManager[] {new Identities(settings.identities())},
-                    new TrustManager[] {new SignedBy((X509TrustManager) trust.getTrustManagers()[0])},
+                    new TrustManager[] {new SignedBy((X509TrustManager) trust.getTrustManagers()[0], settings)},
                     null);
             return context;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException unusable) {
@@ -132,6 +135,10 @@ public final class Tls {
 
     /** True where a client with this certificate may come in. */
     boolean accepts(List<X509Certificate> certificates) {
+        return accepts(settings, certificates);
+    }
+
+    static boolean accepts(TlsSettings settings, List<X509Certificate> certificates) {
         if (settings.pinned().isEmpty()) {
             return true;
         }
