@@ -43,6 +43,11 @@ public interface ReplicatedStateMachine<C extends Command, R, E> {
         return false;
     }
 
+    /** Whether what the command has deleted must also go from the log and from the store's files. */
+    default boolean erases(C command, R reply) {
+        return false;
+    }
+
     /** What a content holds, by stream number. Any thread: it uses nothing but its argument. */
     default Map<Integer, Holding> holdings(Reads content) {
         return Map.of();

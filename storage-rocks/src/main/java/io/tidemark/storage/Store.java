@@ -28,6 +28,12 @@ public interface Store extends AutoCloseable {
     /** Everything that was written before the call, in all tables of all owners, is durable when it returns. */
     void flush();
 
+    /**
+     * Removes from the files all that was deleted or overwritten before the call. Returns at once; the work is done later, and
+     * goes on after a restart.
+     */
+    void eraseDeleted();
+
     /** Whether a write or flush has failed, and no flush succeeded since. */
     boolean isFailing();
 

@@ -31,7 +31,9 @@ final class Flushes {
                 .mapToLong(machine -> Math.max(
                         0, machine.applied().index() - machine.durable().index()))
                 .sum();
-        if (times.isDue(behind, store.unflushedBytes(), appliedBytes(), System.nanoTime())) {
+        boolean isPadded =
+                groups.values().stream().anyMatch(group -> group.machine().hasUnflushedPadding());
+        if (times.isDue(behind, store.unflushedBytes(), appliedBytes(), System.nanoTime()) || isPadded) {
             flush();
         } else if (System.nanoTime() - purgedAtNanos > PURGE_AFTER_NANOS) {
             purge();

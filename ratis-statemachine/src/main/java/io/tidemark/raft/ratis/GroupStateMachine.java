@@ -17,11 +17,14 @@ import io.tidemark.storage.StagedRange;
 import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -65,6 +68,9 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         /** See {@link Member.Machine#beganEmpty}. */
         boolean beganEmpty();
 
+        /** Something that the content held must go from the store's files. */
+        void erased();
+
         /** Is told of each change of the content. */
         ReplicaAudit audit();
 
@@ -78,6 +84,8 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final long SLOW_ENTRY_MILLIS = 100;
 
     private final GroupSpec<C, R, E> spec;
     private final GroupStore store;
@@ -92,6 +100,11 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     private volatile Applied durable = Applied.NOTHING;
 
     private volatile long appliedBytes;
+    private volatile Erased erased = Erased.NOTHING;
+
+    /** The index of the last entry that has ended a {@link LogPadding}. */
+    private volatile long paddingEnd = -1;
+
     private volatile RaftServer.@Nullable Division division;
 
     /** The one that writes the log; null before it has written anything. */
@@ -124,6 +137,15 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
         durable = position;
     }
 
+    Erased erased() {
+        return erased;
+    }
+
+    /** Whether a flush lets erased messages go from the log. */
+    boolean hasUnflushedPadding() {
+        return paddingEnd > durable.index();
+    }
+
     /** Bytes of all entries applied since the start. */
     long appliedBytes() {
         return appliedBytes;
@@ -141,6 +163,7 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             Applied found = Applied.read(store);
             applied = found;
             durable = found;
+            erased = Erased.read(store);
             setLastAppliedTermIndex(found.termIndex());
             spec.machine().open(store);
         }
@@ -258,7 +281,18 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
     /** Empty where the content already holds the entry. */
     private List<Outcome<R, E>> apply(LogEntryProto entry, EntryHeader header, List<C> commands) {
         synchronized (writing) {
-            return applyNow(entry, header, commands);
+            long startNanos = THREADS.getCurrentThreadCpuTime();
+            List<Outcome<R, E>> outcomes = applyNow(entry, header, commands);
+            long millis = TimeUnit.NANOSECONDS.toMillis(THREADS.getCurrentThreadCpuTime() - startNanos);
+            if (millis > SLOW_ENTRY_MILLIS) {
+                LOG.warn(
+                        "an entry took long to apply group={} index={} processor_ms={} commands={}",
+                        spec.name(),
+                        entry.getIndex(),
+                        millis,
+                        commands.size());
+            }
+            return outcomes;
         }
     }
 
@@ -283,8 +317,8 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             List<Outcome<R, E>> outcomes = done.outcomes();
             Applied after = new Applied(entry.getIndex(), entry.getTerm(), timeNanos, number);
             after.write(batch);
-            store.write(batch);
-            if (commands.isEmpty()) {
+            write(batch, entry.getIndex(), header, erases(commands, outcomes));
+            if (commands.isEmpty() && header.getPadding().isEmpty()) {
                 events.audit().compareAt(entry.getIndex());
             } else {
                 events.audit().applied(entry.getIndex(), batch);
@@ -293,6 +327,31 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             advance(after);
             spec.listener().applied(position, outcomes);
             return outcomes;
+        }
+    }
+
+    private boolean erases(List<C> commands, List<Outcome<R, E>> outcomes) {
+        for (int i = 0; i < outcomes.size(); i++) {
+            if (spec.machine().erases(commands.get(i), outcomes.get(i).reply())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void write(WriteBatch batch, long index, EntryHeader header, boolean erases) {
+        boolean endsPadding = header.getPaddedIndex() != 0;
+        if (erases || endsPadding) {
+            erased = new Erased(
+                    erases ? index : erased.index(), Math.max(erased.paddedIndex(), header.getPaddedIndex()));
+            erased.write(batch);
+        }
+        store.write(batch);
+        if (erases) {
+            events.erased();
+        }
+        if (endsPadding) {
+            paddingEnd = index;
         }
     }
 
@@ -357,7 +416,11 @@ final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine 
             if (base != null && !base.equals(applied)) {
                 return null;
             }
+            boolean heldSomething = applied.index() >= 0;
             range.commit();
+            if (heldSomething && Erased.read(store).index() > erased.index()) {
+                events.erased();
+            }
             events.audit().replaced();
             synchronized (lock) {
                 open();

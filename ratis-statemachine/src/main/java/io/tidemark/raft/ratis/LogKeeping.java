@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +111,18 @@ final class LogKeeping {
             }
         }
         bound(new ArrayList<>(open.keySet()));
-        open.forEach((log, division) -> division.getRaftLog().purge(log.purgeIndex()));
+        open.forEach((log, division) -> purge(division.getRaftLog(), log.purgeIndex()));
+    }
+
+    private static void purge(RaftLog log, long index) {
+        try {
+            log.purge(index);
+        } catch (IllegalStateException e) {
+            if (log.isOpened()) {
+                throw e;
+            }
+            LOG.debug("a log was closed before its purge cause={}", e.toString());
+        }
     }
 
     private void bound(List<KeptLog> open) {

@@ -166,7 +166,31 @@ final class RatisGroup<C extends Command, R, E>
         append(new ProposedEntry<>(header, List.of(), (entry, failure) -> {}));
     }
 
-    private int featureLevel() {
+    /** On the leader: an entry whose header has these fields as well. Completes on a thread that may propose. */
+    CompletableFuture<Void> proposeWithoutCommands(EntryHeader fields) {
+        EntryHeader header = header(machine.applied().timeNanos()).toBuilder()
+                .mergeFrom(fields)
+                .build();
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        append(new ProposedEntry<>(
+                header,
+                List.of(),
+                (entry, failure) -> later(() -> {
+                    if (failure == null) {
+                        applied.complete(null);
+                    } else {
+                        applied.completeExceptionally(failure);
+                    }
+                })));
+        return applied;
+    }
+
+    @Override
+    public void erased() {
+        host.eraseDeleted();
+    }
+
+    int featureLevel() {
         return FeatureLevels.BUILD.inUse(host.cluster().featureLevel());
     }
 

@@ -117,6 +117,7 @@ public final class RatisHost implements GroupHost {
     private final Divisions divisions;
     private final Healing healing;
     private final Flushes flushes;
+    private final LogPadding padding = new LogPadding();
 
     private final String address;
 
@@ -459,6 +460,10 @@ public final class RatisHost implements GroupHost {
         flushes.flush();
     }
 
+    void eraseDeleted() {
+        store.eraseDeleted();
+    }
+
     /** A schedule ends silently with the first throwable, such as a thread that couldn't be made. */
     private static Runnable guarded(Runnable task) {
         return () -> {
@@ -485,6 +490,9 @@ public final class RatisHost implements GroupHost {
         }
         if (!store.isFailing()) {
             flushes.flushWhereDue();
+        }
+        if (!isDiskFull()) {
+            padding.look(groups.values(), System.nanoTime());
         }
 
         donor.closeForgotten();

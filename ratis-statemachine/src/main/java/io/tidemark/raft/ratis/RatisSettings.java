@@ -19,6 +19,11 @@ final class RatisSettings {
     /** The largest entry that Ratis takes. */
     static final int ENTRY_BYTES_MAX = 2 << 20;
 
+    static final int SEGMENT_BYTES_MAX = 4 << 20;
+
+    /** So many of a log's last entries are never purged. */
+    static final int PRESERVED_ENTRIES = 16;
+
     static final long ELECTION_TIMEOUT_MIN_MILLIS = 400;
     static final long ELECTION_TIMEOUT_MAX_MILLIS = 800;
 
@@ -63,7 +68,8 @@ final class RatisSettings {
         // Entries stay in memory until their segment is finished and unneeded. If they outlived the young
         // generation, the collector would copy all that is published, and the heap would grow with the rate.
         long segmentBytes = Runtime.getRuntime().maxMemory() / SEGMENTS_PER_HEAP;
-        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(512 << 10, Math.min(4 << 20, segmentBytes))));
+        Log.setSegmentSizeMax(
+                properties, SizeInBytes.valueOf(Math.max(512 << 10, Math.min(SEGMENT_BYTES_MAX, segmentBytes))));
         Log.setSegmentCacheNumMax(properties, 0);
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
@@ -78,7 +84,7 @@ final class RatisSettings {
         // Behind the log doctor, which knows what may be cut.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
         Log.setPurgeUptoSnapshotIndex(properties, true);
-        Log.setPurgePreservationLogNum(properties, 16);
+        Log.setPurgePreservationLogNum(properties, PRESERVED_ENTRIES);
         Log.setPurgeGap(properties, 1);
         Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
         Appender.setInstallSnapshotEnabled(properties, false);

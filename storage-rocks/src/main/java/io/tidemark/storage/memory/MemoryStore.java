@@ -68,6 +68,10 @@ public final class MemoryStore implements Store {
         return new TreeSet<>(live.keySet());
     }
 
+    /** There are no files. */
+    @Override
+    public void eraseDeleted() {}
+
     @Override
     public synchronized void destroy(String owner) {
         MemoryGroupStore removed = live.remove(owner);

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  *   3, owner       the number of the range with changes that are being made to the owner's (4)
  *   4, table       the version of the table's rows (4); 1 where there is none
  *   5              the sequence number of the {@link FlushMarker} (8)
+ *   6, "erasure"   1 while the files may hold what was to be erased, else 0 (4)
  * </pre>
  */
 final class RangeNumbers {
@@ -33,6 +34,8 @@ final class RangeNumbers {
     private static final Bytes AMENDED_PREFIX = new BytesWriter(1).u8(3).toBytes();
     private static final Bytes VERSION_PREFIX = new BytesWriter(1).u8(4).toBytes();
     static final Bytes FLUSH_MARKER_KEY = new BytesWriter(1).u8(5).toBytes();
+    private static final Bytes DUE_PREFIX = new BytesWriter(1).u8(6).toBytes();
+    private static final String ERASURE = "erasure";
 
     private final Database database;
     private int next;
@@ -79,6 +82,14 @@ final class RangeNumbers {
 
     void noteNothingLeaked() {
         put(NOTHING_LEAKED_KEY, 0);
+    }
+
+    boolean isErasureDue() {
+        return read(DUE_PREFIX).getOrDefault(ERASURE, 0) != 0;
+    }
+
+    void noteErasureDue(boolean isDue) {
+        put(DUE_PREFIX.concat(Bytes.utf8(ERASURE)), isDue ? 1 : 0);
     }
 
     /** The live ranges by owner. */

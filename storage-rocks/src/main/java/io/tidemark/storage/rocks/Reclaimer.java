@@ -8,6 +8,7 @@ import io.tidemark.storage.rocks.Deletions.Span;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -147,6 +148,62 @@ final class Reclaimer implements AutoCloseable {
      */
     void rewriteLargeValues(Runnable done) {
         later(() -> rewrite(done), PAUSE_MILLIS);
+    }
+
+    /** From now on, writes all files anew whenever an erasure is due. */
+    void serve(Erasures erasures) {
+        later(() -> eraseIfDue(erasures), PAUSE_MILLIS);
+    }
+
+    private void eraseIfDue(Erasures erasures) {
+        OptionalLong request = erasures.due(System.nanoTime());
+        if (request.isPresent()) {
+            erase(erasures, request.getAsLong(), database.rocks().getLatestSequenceNumber());
+        } else {
+            serve(erasures);
+        }
+    }
+
+    /** @param sequence RocksDB's, behind the deletions: compactions keep what an older snapshot can read */
+    private void erase(Erasures erasures, long request, long sequence) {
+        try {
+            long oldestSnapshot = database.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence");
+            if (oldestSnapshot != 0 && oldestSnapshot < sequence) {
+                later(() -> erase(erasures, request, sequence), PAUSE_MILLIS);
+                return;
+            }
+            long beganNanos = System.nanoTime();
+            rewriteAll();
+            long pauseNanos = erasures.done(request, beganNanos, System.nanoTime());
+            LOG.info(
+                    "erased messages are gone from the store millis={} pause_seconds={}",
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos),
+                    TimeUnit.NANOSECONDS.toSeconds(pauseNanos));
+        } catch (RocksDBException | StorageException e) {
+            if (!closed.get()) {
+                LOG.warn("erased messages are still in the store cause={}", e.toString());
+            }
+            erasures.postpone(System.nanoTime());
+        }
+        serve(erasures);
+    }
+
+    private void rewriteAll() throws RocksDBException {
+        endEmptying();
+        database.flushWhileKeptOpen();
+        for (Table table : database.tables()) {
+            if (table.values() == Table.Values.SMALL) {
+                database.rocks().compactRange(database.family(table), null, null, whole);
+            }
+        }
+        for (ValueFiles files : valueFiles) {
+            long lackingBytes = files.census().bytesLackingForRewrite();
+            if (lackingBytes > 0) {
+                throw new StorageException(
+                        "the disk lacks " + lackingBytes + " bytes to write all messages anew", null);
+            }
+            files.rewrite(whole);
+        }
     }
 
     private void later(Runnable task, long millis) {

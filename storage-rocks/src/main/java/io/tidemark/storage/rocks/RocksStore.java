@@ -48,12 +48,14 @@ public final class RocksStore implements Store {
     private final Queue<Runnable> takeBacks = new ConcurrentLinkedQueue<>();
 
     private final Reclaimer reclaimer;
+    private final Erasures erasures;
     private boolean closed;
 
     private RocksStore(Database database) {
         this.database = database;
         this.numbers = new RangeNumbers(database);
         numbers.enterTables();
+        this.erasures = new Erasures(numbers, System.nanoTime());
         this.reclaimer = new Reclaimer(database);
         try {
             numbers.read().forEach((owner, number) -> addLive(owner, new Range(number)));
@@ -63,6 +65,7 @@ public final class RocksStore implements Store {
             reclaimer.close();
             throw e;
         }
+        reclaimer.serve(erasures);
         if (numbers.mayHaveLeaked()) {
             reclaimer.rewriteLargeValues(numbers::noteNothingLeaked);
         }
@@ -194,6 +197,11 @@ public final class RocksStore implements Store {
         } finally {
             structure.unlock();
         }
+    }
+
+    @Override
+    public void eraseDeleted() {
+        erasures.request();
     }
 
     @Override

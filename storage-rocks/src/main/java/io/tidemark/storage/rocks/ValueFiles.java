@@ -76,6 +76,11 @@ final class ValueFiles {
             return Math.min(ALL, (oldest + 0.5) / files);
         }
 
+        /** What the disk lacks to write all anew, with half as much to spare; 0 if nothing. */
+        long bytesLackingForRewrite() {
+            return Math.max(0, aliveBytes + aliveBytes / 2 - freeBytes);
+        }
+
         /** Whether writing all anew frees more than it writes, and the disk has room for it. */
         boolean isWorthRewriting() {
             return garbageBytes > aliveBytes + SPARED_GARBAGE_BYTES && freeBytes > 2 * aliveBytes;

@@ -9,6 +9,7 @@ import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
@@ -60,6 +61,15 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
         List<StreamEffect> effects = new ArrayList<>();
         StreamReply reply = apply(position, entry, batch, effects);
         return new Outcome<>(reply, effects);
+    }
+
+    @Override
+    public boolean erases(StreamEntry entry, StreamReply reply) {
+        return entry.command() instanceof StreamCommand.Frame frame
+                && frame.operation() instanceof FrameOperation.Delete delete
+                && delete.erase() == FrameOperation.Erase.OVERWRITE
+                && reply instanceof StreamReply.FrameApplied applied
+                && applied.outcome() instanceof StreamReply.FrameOutcome.Deleted;
     }
 
     @Override
