@@ -74,6 +74,11 @@ final class JetStreamService implements InternalService {
             return sessions.find(requester.connectionId()).map(this::view).orElseGet(this::gone);
         }
 
+        @Override
+        public boolean mayPublish(String subject) {
+            return requester.mayPublish().test(subject);
+        }
+
         private ClientView view(SessionInfo session) {
             ServerInfo server = sessions.info();
             return new ClientView(

@@ -9,6 +9,8 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.stream.AccountRoom;
+import io.tidemark.stream.Held;
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamConfig.Storage;
@@ -16,7 +18,7 @@ import io.tidemark.stream.state.Limits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -30,13 +32,14 @@ import org.jspecify.annotations.Nullable;
  * are asked about once a second, as long as the account's streams are published to; of the others this node's replica tells.
  */
 final class AccountStores implements AccountRoom {
+    private static final int DEAD_LETTERS_BIT = 1 << 30;
     private static final long FRESH_NANOS = 1_000_000_000L;
     /** Summing up thousands of streams takes milliseconds: a full account may take a tenth of a thread's time with it. */
     private static final int REST_PER_SUM = 9;
 
     private final JetStreamAccounts accounts;
     private final Supplier<MetaImage> image;
-    private final IntFunction<OptionalLong> heldHere;
+    private final IntFunction<Optional<Held>> heldHere;
     private final Function<Bytes, CompletableFuture<List<Bytes>>> others;
     private final LongSupplier nowNanos;
     /** By account: those of its streams that have a limit in common. */
@@ -47,13 +50,13 @@ final class AccountStores implements AccountRoom {
     private record Kind(Storage storage, int tier) {}
 
     /**
-     * @param heldHere bytes of this node's replica of a stream
+     * @param heldHere what this node's replica of a stream holds
      * @param others what the other nodes answer to a question of {@link #answer}
      */
     AccountStores(
             JetStreamAccounts accounts,
             Supplier<MetaImage> image,
-            IntFunction<OptionalLong> heldHere,
+            IntFunction<Optional<Held>> heldHere,
             Function<Bytes, CompletableFuture<List<Bytes>>> others,
             LongSupplier nowNanos) {
         this.accounts = accounts;
@@ -65,24 +68,61 @@ final class AccountStores implements AccountRoom {
 
     @Override
     public @Nullable Claim claim(int stream, MessageBlock messages) {
+        return claim(stream, messages, false);
+    }
+
+    @Override
+    public @Nullable Claim claimDeadLetters(int stream, MessageBlock messages) {
+        return claim(stream, messages, true);
+    }
+
+    private @Nullable Claim claim(int stream, MessageBlock messages, boolean areDeadLetters) {
         StreamAssignment assignment = image.get().streams().get(stream);
-        AccountLimits all = assignment == null ? null : accounts.limits(assignment.account());
-        if (assignment == null || all == null) {
+        if (assignment == null) {
             return null;
+        }
+        AccountLimits all = accounts.limits(assignment.account());
+        if (all == null) {
+            // The node that has let the publisher in knows the account. A resolver that is down here must not stop its
+            // streams.
+            return accounts.isKnown(assignment.account())
+                    ? new Claimed(0, 0, null, JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT)
+                    : null;
         }
         StreamConfig config = assignment.config();
         AccountLimits limits = all.of(config.replicas());
         if (limits == null) {
             return new Claimed(0, 0, null); // an account without limits for such streams may have none
         }
-        if (limits.caps().bytes(config.storage()) < 0) {
-            return null;
+        return limits.caps().bytes(config.storage()) < 0
+                ? null
+                : use(assignment.account(), config.storage(), limits)
+                        .claim(limits, limits.weight(config.replicas()), messages, areDeadLetters);
+    }
+
+    @Override
+    public long roomForSchedules(int stream) {
+        StreamAssignment assignment = image.get().streams().get(stream);
+        return assignment == null || !assignment.config().features().allowSchedules()
+                ? Long.MAX_VALUE
+                : room(assignment.account(), assignment.config());
+    }
+
+    /** How many more bytes a stream of this config may hold; {@link Long#MAX_VALUE} for any number. */
+    long room(String account, StreamConfig config) {
+        AccountLimits all = accounts.limits(account);
+        AccountLimits limits = all == null ? null : all.of(config.replicas());
+        if (limits == null) {
+            return 0;
         }
-        return uses.computeIfAbsent(assignment.account(), none -> new ConcurrentHashMap<>())
-                .computeIfAbsent(
-                        new Kind(config.storage(), limits.tier()),
-                        none -> new Use(assignment.account(), config.storage()))
-                .claim(limits, limits.weight(config.replicas()), messages);
+        return limits.caps().bytes(config.storage()) < 0
+                ? Long.MAX_VALUE
+                : use(account, config.storage(), limits).room(limits) / limits.weight(config.replicas());
+    }
+
+    private Use use(String account, Storage storage, AccountLimits limits) {
+        return uses.computeIfAbsent(account, none -> new ConcurrentHashMap<>())
+                .computeIfAbsent(new Kind(storage, limits.tier()), none -> new Use(account, storage));
     }
 
     /** Forgets the accounts whose last stream is gone. On one thread. */
@@ -96,14 +136,23 @@ final class AccountStores implements AccountRoom {
         known = next.streams();
     }
 
-    /** Tells another node how much the replicas here hold of the account that it names: each stream's number and bytes. */
+    /** Tells another node how much the replicas here hold of the account that it names: each stream's number and bytes,
+     * and the same for its {@link #deadLettersOf dead letters}. */
     Bytes answer(Bytes account) {
         BytesWriter answer = new BytesWriter(64);
         for (StreamAssignment stream : image.get().streams(account.utf8())) {
             heldHere.apply(stream.number())
-                    .ifPresent(bytes -> answer.varint(stream.number()).varint(bytes));
+                    .ifPresent(held -> answer.varint(stream.number())
+                            .varint(held.bytes())
+                            .varint(deadLettersOf(stream.number()))
+                            .varint(held.deadLetterBytes()));
         }
         return answer.toBytes();
+    }
+
+    /** A number that no stream has: builds of format 6 pass it over. */
+    private static int deadLettersOf(int stream) {
+        return stream | DEAD_LETTERS_BIT;
     }
 
     /** What an account's streams of one storage hold, and what is about to be stored there. */
@@ -118,6 +167,9 @@ final class AccountStores implements AccountRoom {
         private long summedAtNanos;
         private long sumTookNanos;
         private double held;
+
+        /** That part of {@link #held}. */
+        private double deadLetters;
         /** Claimed since the sum, and released since. */
         private long stored;
         /** Claimed and not released. */
@@ -128,19 +180,28 @@ final class AccountStores implements AccountRoom {
             this.storage = storage;
         }
 
-        synchronized Claim claim(AccountLimits limits, int weight, MessageBlock messages) {
+        synchronized long room(AccountLimits limits) {
+            refresh(limits, Double.MAX_VALUE);
+            return (long) Math.max(0, limits.caps().bytes(storage) - taken());
+        }
+
+        /** Sums up anew if the sum is old, or leaves no room for so many bytes. */
+        private void refresh(AccountLimits limits, double wanted) {
             long now = nowNanos.getAsLong();
             if (!hasAsked || now - askedAtNanos > FRESH_NANOS) {
                 ask(now);
             }
-            long bytes = bytes(messages, messages.count());
-            long cap = limits.caps().bytes(storage);
             long age = now - summedAtNanos;
-            boolean isFull = taken() + (double) bytes * weight > cap;
-            if (!hasSummed || age > FRESH_NANOS || isFull && age >= REST_PER_SUM * sumTookNanos) {
+            boolean isFull = taken() + wanted > limits.caps().bytes(storage);
+            if (!hasSummed || age > FRESH_NANOS || (isFull && age >= REST_PER_SUM * sumTookNanos)) {
                 sum(limits, now);
             }
-            double room = cap - taken();
+        }
+
+        synchronized Claim claim(AccountLimits limits, int weight, MessageBlock messages, boolean areDeadLetters) {
+            long bytes = bytes(messages, messages.count());
+            refresh(limits, (double) bytes * weight);
+            double room = limits.caps().bytes(storage) - taken() + (areDeadLetters ? deadLetters : 0);
             int count = (double) bytes * weight <= room ? messages.count() : fitting(messages, weight, room);
             long own = (count == messages.count() ? bytes : bytes(messages, count)) * weight;
             claimed += own;
@@ -178,14 +239,19 @@ final class AccountStores implements AccountRoom {
 
         private void sum(AccountLimits limits, long now) {
             held = 0;
+            deadLetters = 0;
             for (StreamAssignment stream : image.get().streams(account)) {
                 int weight = stream.config().storage() == storage
                         ? limits.weight(stream.config().replicas())
                         : 0;
                 if (weight > 0) {
-                    long bytes = heldHere.apply(stream.number())
-                            .orElseGet(() -> heldElsewhere.getOrDefault(stream.number(), 0L));
-                    held += (double) bytes * weight;
+                    Held known = heldHere.apply(stream.number())
+                            .orElseGet(() -> new Held(
+                                    storage,
+                                    heldElsewhere.getOrDefault(stream.number(), 0L),
+                                    heldElsewhere.getOrDefault(deadLettersOf(stream.number()), 0L)));
+                    held += (double) (known.bytes() + known.deadLetterBytes()) * weight;
+                    deadLetters += (double) known.deadLetterBytes() * weight;
                 }
             }
             stored = 0;
@@ -221,7 +287,7 @@ final class AccountStores implements AccountRoom {
                 // A node that didn't answer in time still holds what it held.
                 Streams present = image.get().streams();
                 heldElsewhere.forEach((stream, bytes) -> {
-                    if (present.containsKey(stream)) {
+                    if (present.containsKey(stream & ~DEAD_LETTERS_BIT)) {
                         heard.putIfAbsent(stream, bytes);
                     }
                 });
@@ -236,7 +302,11 @@ final class AccountStores implements AccountRoom {
         }
     }
 
-    private record Claimed(int count, long bytes, @Nullable Use use) implements Claim {
+    private record Claimed(int count, long bytes, @Nullable Use use, JetStreamApiError refusal) implements Claim {
+        Claimed(int count, long bytes, @Nullable Use use) {
+            this(count, bytes, use, JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED);
+        }
+
         @Override
         public void release() {
             if (use != null) {

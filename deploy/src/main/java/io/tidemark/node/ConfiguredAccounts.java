@@ -52,6 +52,17 @@ final class ConfiguredAccounts implements JetStreamAccounts {
     }
 
     @Override
+    public boolean isEnabled(String account) {
+        return limits.containsKey(account)
+                || signed.apply(account).map(Account::store).isPresent();
+    }
+
+    @Override
+    public boolean isKnown(String account) {
+        return signed.apply(account).isPresent();
+    }
+
+    @Override
     public boolean isSystem(String account) {
         return account.equals(authorization.systemAccount());
     }

@@ -14,6 +14,9 @@ import java.util.Optional;
  * create a consumer there, which must get through the accounts' exports and imports.
  */
 final class OriginNames {
+    private static final String CREATE = "CONSUMER.CREATE.";
+    private static final String RESET = "CONSUMER.RESET.";
+
     private final SubjectRouter router;
     private final List<String> apis;
 
@@ -32,29 +35,47 @@ final class OriginNames {
         StreamSource.External external = source.external();
         Optional<StreamAssignment> found = external == null
                 ? image.stream(account, source.name())
-                : find(image, destination(account, external.api(), source));
+                : findExported(image, account, external.api(), source);
         return found.orElseThrow(() -> new IllegalStateException("stream not found"));
     }
 
-    private Destination destination(String account, String api, StreamSource source) {
-        List<String> requests = new ArrayList<>(
-                List.of(".CONSUMER.CREATE." + source.name(), ".CONSUMER.CREATE." + source.name() + ".C"));
-        StreamSource.SourceConsumer consumer = source.consumer();
-        if (consumer != null) {
-            requests.add(".CONSUMER.RESET." + source.name() + "." + consumer.name());
-        }
-        for (String request : requests) {
-            Destination end = router.destination(account, api + request);
-            if (apis.stream().anyMatch(end.subject()::startsWith)) {
-                return end;
+    /** The export has to allow that verb, for that stream, with that filter or that consumer. */
+    private Optional<StreamAssignment> findExported(MetaImage image, String account, String api, StreamSource source) {
+        for (Request request : requests(source)) {
+            Destination end = router.destination(
+                    account, api + "." + request.verb + source.name() + request.name + request.filter);
+            for (String prefix : apis) {
+                if (end.subject().startsWith(prefix + request.verb)) {
+                    String[] tokens = end.subject()
+                            .substring((prefix + request.verb).length())
+                            .split("\\.", 3);
+                    if (request.isAllowedBy(
+                            tokens.length > 1 ? "." + tokens[1] : "", tokens.length > 2 ? "." + tokens[2] : "")) {
+                        return image.stream(end.account(), tokens[0]);
+                    }
+                }
             }
         }
         throw new IllegalStateException("no account offers its API as \"" + api + "\"");
     }
 
-    private static Optional<StreamAssignment> find(MetaImage image, Destination end) {
-        String request = end.subject().substring(end.subject().indexOf("API.CONSUMER.") + 4);
-        String[] tokens = request.split("\\.", -1);
-        return tokens.length < 3 ? Optional.empty() : image.stream(end.account(), tokens[2]);
+    /** What follows the stream's name begins with a dot, or is empty. */
+    private record Request(String verb, String name, String filter) {
+        boolean isAllowedBy(String arrivedName, String arrivedFilter) {
+            return verb.equals(RESET)
+                    ? arrivedName.equals(name) && arrivedFilter.isEmpty()
+                    : arrivedFilter.isEmpty() || arrivedFilter.equals(filter);
+        }
+    }
+
+    private static List<Request> requests(StreamSource source) {
+        List<Request> requests = new ArrayList<>(List.of(new Request(CREATE, "", ""), new Request(CREATE, ".C", "")));
+        StreamSource.SourceConsumer consumer = source.consumer();
+        if (consumer != null) {
+            requests.add(new Request(RESET, "." + consumer.name(), ""));
+        } else if (source.subjects().size() == 1) {
+            requests.add(new Request(CREATE, ".C", "." + source.subjects().get(0)));
+        }
+        return requests;
     }
 }

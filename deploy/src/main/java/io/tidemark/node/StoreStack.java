@@ -13,6 +13,7 @@ import io.tidemark.gateway.api.RequestLimit;
 import io.tidemark.gateway.api.ServerIdentity;
 import io.tidemark.gateway.api.ShortageNews;
 import io.tidemark.gateway.api.StatusLine;
+import io.tidemark.gateway.api.StoreRoom;
 import io.tidemark.gateway.route.RouteService;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.meta.Capacity;
@@ -36,6 +37,7 @@ import io.tidemark.storage.MemoryErrors;
 import io.tidemark.storage.rocks.RocksStore;
 import io.tidemark.stream.Borrowers;
 import io.tidemark.stream.GroupRuntime;
+import io.tidemark.stream.Held;
 import io.tidemark.stream.LeaderLink;
 import io.tidemark.stream.RoutedStreamClient;
 import io.tidemark.stream.StreamClient;
@@ -55,7 +57,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -199,6 +200,8 @@ final class StoreStack implements AutoCloseable {
                         server,
                         wallNanos,
                         directory.scratch(),
+                        (account, stream) ->
+                                new StoreRoom.Free(stores.room(account, stream), groups.room(stream.storage())),
                         config.jetStream().strict()),
                 requests);
         gateway.serve(api);
@@ -260,7 +263,7 @@ final class StoreStack implements AutoCloseable {
         return addresses;
     }
 
-    private OptionalLong held(int stream) {
+    private Optional<Held> held(int stream) {
         return groups.held(stream);
     }
 

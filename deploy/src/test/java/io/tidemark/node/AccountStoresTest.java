@@ -7,14 +7,18 @@ import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.AccountRoom.Claim;
+import io.tidemark.stream.Held;
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.StreamConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** How much accounts may store, with the streams of two nodes: S and T are here, FAR is elsewhere. */
@@ -30,6 +34,9 @@ class AccountStoresTest {
     private final Map<Integer, Long> there = new HashMap<>(Map.of(FAR, 0L));
     private AccountCaps all = AccountCaps.UNLIMITED;
     private Map<Integer, AccountCaps> tiers = Map.of();
+    private final Map<Integer, Long> deadLetters = new HashMap<>();
+    private boolean isEnabled = true;
+    private boolean isKnown = true;
     private long now;
     private long lookNanos;
     private int looks;
@@ -151,6 +158,34 @@ class AccountStoresTest {
         assertThat(stores.claim(S, messages(1))).isNull();
     }
 
+    @Test
+    void anAccountWithoutJetStreamStoresNothing() {
+        isEnabled = false;
+
+        assertThat(stores.claim(S, messages(1)))
+                .extracting(Claim::count, Claim::refusal)
+                .containsExactly(0, JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT);
+    }
+
+    @Test
+    void anAccountThatCantBeLookedUpGoesOnStoring() {
+        isEnabled = false;
+        isKnown = false;
+
+        assertThat(stores.claim(S, messages(1))).isNull();
+    }
+
+    @Test
+    void waitingDeadLettersCountButDoNotKeepEachOtherFromArriving() {
+        all = file(3 * SIZE);
+        deadLetters.putAll(Map.of(S, SIZE, FAR, 2 * SIZE));
+
+        assertThat(claim(S, 1)).isZero();
+        assertThat(stores.claimDeadLetters(S, messages(5)))
+                .extracting(Claim::count)
+                .isEqualTo(3);
+    }
+
     /** For how many of the messages there is room; they are stored. */
     private int claim(int stream, int count) {
         Claim claim = Objects.requireNonNull(stores.claim(stream, messages(count)));
@@ -174,8 +209,13 @@ class AccountStoresTest {
     private AccountStores stores(Map<Integer, Long> held, Function<Bytes, CompletableFuture<List<Bytes>>> asked) {
         JetStreamAccounts accounts = new JetStreamAccounts() {
             @Override
-            public AccountLimits limits(String account) {
-                return new AccountLimits(all, Assignments.CLUSTER, tiers);
+            public @Nullable AccountLimits limits(String account) {
+                return isEnabled ? new AccountLimits(all, Assignments.CLUSTER, tiers) : null;
+            }
+
+            @Override
+            public boolean isKnown(String account) {
+                return isKnown;
             }
 
             @Override
@@ -189,7 +229,9 @@ class AccountStoresTest {
                 stream -> {
                     looks++;
                     now += lookNanos;
-                    return held.containsKey(stream) ? OptionalLong.of(held.get(stream)) : OptionalLong.empty();
+                    return Optional.ofNullable(held.get(stream))
+                            .map(bytes ->
+                                    new Held(StreamConfig.Storage.FILE, bytes, deadLetters.getOrDefault(stream, 0L)));
                 },
                 asked,
                 () -> now);

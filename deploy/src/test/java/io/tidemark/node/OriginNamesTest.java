@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams of one account that copy another one's. */
 final class OriginNamesTest {
@@ -34,6 +36,38 @@ final class OriginNamesTest {
 
                 assertThat(shown(other, "COPY", "\"lag\":0,\"seq\":1")).contains("\"messages\":1");
                 assertThat(shown(other, "NONE", "error")).contains("no account offers its API as \\\"JS.C\\\"");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STREAM.INFO.O, ''",
+        "CONSUMER.CREATE.P.>, ''",
+        "CONSUMER.CREATE.O.*.o.1, ''",
+        "CONSUMER.CREATE.O.*.o.1, o.2"
+    })
+    void anotherVerbStreamOrFilterOpensNothing(String exported, String filter, @TempDir Path directory)
+            throws IOException {
+        try (RunningNode node = new RunningNode(directory)) {
+            assertThat(node.reload(
+                            "A { jetstream: enabled,",
+                            "A { jetstream: enabled, exports: [{service: \"$JS.API." + exported + "\"}],"))
+                    .isEmpty();
+            String imports = "imports: [{service: {account: A, subject: \"$JS.API.%1$s\"}, to: \"JS.A.%1$s\"}]"
+                    .formatted(exported);
+            assertThat(node.reload("B { users", "B { jetstream: enabled, " + imports + ", users"))
+                    .isEmpty();
+            try (RawClient owner = node.connect(RunningNode.WITH_STREAMS);
+                    RawClient other = node.connect(RunningNode.WITHOUT)) {
+                owner.request("$JS.API.STREAM.CREATE.O", "{\"name\":\"O\",\"subjects\":[\"o.>\"]}");
+                owner.request("o.2", "secret");
+
+                other.request(
+                        "$JS.API.STREAM.CREATE.COPY",
+                        copying("COPY", "JS.A").replace("\"O\",", "\"O\",\"filter_subject\":\"" + filter + "\","));
+
+                assertThat(shown(other, "COPY", "error")).contains("no account offers its API", "\"messages\":0");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.stream;
 
+import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,25 @@ public interface AccountRoom {
     @Nullable
     Claim claim(int stream, MessageBlock messages);
 
+    /** The same for dead letters. Those that wait aren't counted against them: they would keep each other from arriving. */
+    default @Nullable Claim claimDeadLetters(int stream, MessageBlock messages) {
+        return claim(stream, messages);
+    }
+
+    /** How many bytes the stream's schedules may publish; {@link Long#MAX_VALUE} for any number. */
+    default long roomForSchedules(int stream) {
+        return Long.MAX_VALUE;
+    }
+
     /** Room that was set aside. */
     interface Claim {
         /** For how many of the messages. */
         int count();
+
+        /** Why the others aren't stored. */
+        default JetStreamApiError refusal() {
+            return JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED;
+        }
 
         /** They are stored, or never will be. */
         void release();

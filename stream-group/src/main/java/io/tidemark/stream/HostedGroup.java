@@ -45,6 +45,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private final String name;
     private final GroupRuntime runtime;
     private final BlockCache blocks;
+    private final WaitingPages pages;
     private final StoreUsage usage;
     private final LeaderWatcher watcher;
     private final Map<Integer, HostedStream> streams = new ConcurrentSkipListMap<>();
@@ -68,11 +69,13 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
             Set<Integer> streams,
             GroupRuntime runtime,
             BlockCache blocks,
+            WaitingPages pages,
             StoreUsage usage,
             LeaderWatcher watcher) {
         this.name = name;
         this.runtime = runtime;
         this.blocks = blocks;
+        this.pages = pages;
         this.usage = usage;
         this.watcher = watcher;
         streams.forEach(stream -> this.streams.put(stream, hosted(stream)));
@@ -83,7 +86,13 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
                 number,
                 runtime,
                 blocks,
-                (command, propose) -> usage.guard(this, number, command, propose, StreamReply.Refused::new));
+                pages,
+                (command, propose) -> usage.guard(
+                        this,
+                        number,
+                        command,
+                        () -> propose.apply(usage.withRoom(this, number, command)),
+                        StreamReply.Refused::new));
     }
 
     Set<Integer> streams() {
@@ -274,7 +283,12 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         StreamConfig config = before == null ? reader.config() : null;
         Storage storage = before != null ? before.storage() : config == null ? null : config.storage();
         if (storage != null) {
-            held.put(stream, new Held(storage, reader.bytes()));
+            long staged = reader.stagedBytes();
+            long deadLetters = reader.deadLetterBytes();
+            held.put(stream, new Held(storage, reader.bytes() + staged, deadLetters));
+            if (staged + deadLetters > 0) {
+                changed.add(stream); // They may go without an effect.
+            }
         }
     }
 
@@ -349,7 +363,4 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         LOG.error("group stopped group={}", name, cause);
         following(0, null);
     }
-
-    /** What a stream holds; its storage never changes. */
-    record Held(Storage storage, long bytes) {}
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +37,7 @@ final class HostedStream {
     private final int number;
     private final GroupRuntime runtime;
     private final BlockCache blocks;
+    private final WaitingPages pages;
     private final Guard guard;
     private final SerialRunner runner;
     private final Doze doze = new Doze();
@@ -57,13 +58,15 @@ final class HostedStream {
 
     /** Proposes a command, or refuses it where there is no room for the messages that it brings along. */
     interface Guard {
-        CompletableFuture<StreamReply> propose(StreamCommand command, Supplier<CompletableFuture<StreamReply>> propose);
+        CompletableFuture<StreamReply> propose(
+                StreamCommand command, Function<StreamCommand, CompletableFuture<StreamReply>> propose);
     }
 
-    HostedStream(int number, GroupRuntime runtime, BlockCache blocks, Guard guard) {
+    HostedStream(int number, GroupRuntime runtime, BlockCache blocks, WaitingPages pages, Guard guard) {
         this.number = number;
         this.runtime = runtime;
         this.blocks = blocks;
+        this.pages = pages;
         this.guard = guard;
         runner = new SerialRunner(runtime.pool(), this::advance, runtime.outbox()::together);
     }
@@ -207,8 +210,13 @@ final class HostedStream {
             @Override
             public void read(
                     MessageSelector selector, BiConsumer<OriginStreams.@Nullable Page, @Nullable Throwable> then) {
-                origin.read(selector)
-                        .whenComplete((page, failure) -> runner.execute(() -> then.accept(page, cause(failure))));
+                origin.read(selector).whenComplete((page, failure) -> {
+                    if (failure == null) {
+                        pages.hand(page, runner, then);
+                    } else {
+                        runner.execute(() -> then.accept(null, cause(failure)));
+                    }
+                });
             }
 
             @Override
@@ -290,7 +298,7 @@ final class HostedStream {
 
         @Override
         public void propose(StreamCommand command, BiConsumer<@Nullable StreamReply, @Nullable Throwable> then) {
-            guard.propose(command, () -> group.propose(Proposals.entry(number, command, runtime.epochNanos())))
+            guard.propose(command, allowed -> group.propose(Proposals.entry(number, allowed, runtime.epochNanos())))
                     .whenComplete((reply, failure) -> runner.execute(() -> then.accept(reply, cause(failure))));
         }
 

@@ -2,6 +2,7 @@ package io.tidemark.stream;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +79,11 @@ final class SerialRunner implements Executor {
                 return;
             }
         }
-        pool.execute(this::run);
+        try {
+            pool.execute(this::run);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the node is closing: a leader's last tasks aren't run");
+        }
     }
 
     private void guard(Runnable task) {

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -32,12 +32,18 @@ final class StoreUsage {
     private static final long SUM_NANOS = 1_000_000_000L;
     private static final long SAY_NANOS = 10_000_000_000L;
 
+    /** More than schedules publish in one command. */
+    private static final long AMPLE_BYTES = 8 << 20;
+
     private StoreLimits limits;
     private final BooleanSupplier diskFull;
     private final AccountRoom accounts;
     private final Collection<HostedGroup> groups;
     private final LongSupplier nowNanos;
     private final Map<Storage, Long> used = new EnumMap<>(Storage.class);
+    /** That part of {@link #used}; see {@link AccountRoom#claimDeadLetters}. */
+    private final Map<Storage, Long> deadLetters = new EnumMap<>(Storage.class);
+
     private final Map<Storage, Long> offered = new EnumMap<>(Storage.class);
     private long summedAtNanos;
     private long saidAtNanos;
@@ -73,18 +79,20 @@ final class StoreUsage {
         if (messages == null) {
             return propose.get();
         }
-        if (isExceeded(group, stream, messages)) {
+        boolean areDeadLetters = command instanceof StreamCommand.Receive;
+        if (isExceeded(group, stream, messages, areDeadLetters)) {
             return CompletableFuture.completedFuture(
                     refused.apply(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected()));
         }
-        AccountRoom.Claim claim = accounts.claim(stream, messages);
+        AccountRoom.Claim claim =
+                areDeadLetters ? accounts.claimDeadLetters(stream, messages) : accounts.claim(stream, messages);
         if (claim == null) {
             return propose.get();
         }
         if (claim.count() < messages.count()) {
             claim.release();
             return CompletableFuture.completedFuture(
-                    refused.apply(JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED.rejected()));
+                    refused.apply(claim.refusal().rejected()));
         }
         return propose.get().whenComplete((done, failure) -> claim.release());
     }
@@ -98,21 +106,53 @@ final class StoreUsage {
         if (!(frame.operation() instanceof FrameOperation.Append append)) {
             return propose.apply(frame);
         }
-        if (isExceeded(group, stream, append.block())) {
+        if (isExceeded(group, stream, append.block(), false)) {
             return propose.apply(
                     frame.with(new FrameOperation.Nothing(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected())));
         }
         AccountRoom.Claim claim = accounts.claim(stream, append.block());
+        if (claim != null && claim.refusal() == JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT) {
+            return propose.apply(
+                    frame.with(new FrameOperation.Nothing(claim.refusal().rejected())));
+        }
         return claim == null
                 ? propose.apply(frame)
                 : propose.apply(frame.with(append.upTo(claim.count())))
                         .whenComplete((done, failure) -> claim.release());
     }
 
+    /** A {@code Free} lets schedules publish, so it says how much room there is. Other commands stay as they are. */
+    StreamCommand withRoom(HostedGroup group, int stream, StreamCommand command) {
+        if (!(command instanceof StreamCommand.Free free)) {
+            return command;
+        }
+        long room = Math.min(room(group, stream), accounts.roomForSchedules(stream));
+        return room < AMPLE_BYTES ? new StreamCommand.Free(free.limit(), free.zones(), room) : free;
+    }
+
+    private synchronized long room(HostedGroup group, int stream) {
+        Storage storage = group.storage(stream);
+        return storage == null ? Long.MAX_VALUE : room(storage);
+    }
+
+    /** How many more bytes this node's streams may hold. */
+    synchronized long room(Storage storage) {
+        if (diskFull.getAsBoolean()) {
+            return 0;
+        }
+        if (limits.bytes(storage) == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
+        }
+        long now = nowNanos.getAsLong();
+        if (!hasSummed || now - summedAtNanos > SUM_NANOS) {
+            sum(now);
+        }
+        return Math.max(0, limits.bytes(storage) - used.getOrDefault(storage, 0L));
+    }
+
     /** What this node's replica of the stream holds; empty where nobody knows yet. */
-    synchronized OptionalLong held(HostedGroup group, int stream) {
-        HostedGroup.Held held = group.held().get(stream);
-        return held == null ? OptionalLong.empty() : OptionalLong.of(held.bytes());
+    synchronized Optional<Held> held(HostedGroup group, int stream) {
+        return Optional.ofNullable(group.held().get(stream));
     }
 
     private static @Nullable MessageBlock messages(StreamCommand command) {
@@ -130,7 +170,8 @@ final class StoreUsage {
      * Whether the streams of this one's storage hold more than they may: what would go beyond the limit itself still goes in,
      * as in nats-server. Otherwise the bytes count as offered.
      */
-    private synchronized boolean isExceeded(HostedGroup group, int stream, MessageBlock messages) {
+    private synchronized boolean isExceeded(
+            HostedGroup group, int stream, MessageBlock messages, boolean areDeadLetters) {
         if (diskFull.getAsBoolean()) {
             return true; // Streams in memory are on it, too.
         }
@@ -144,7 +185,7 @@ final class StoreUsage {
         if (!hasSummed || estimate > limit || now - summedAtNanos > SUM_NANOS) {
             sum(now);
         }
-        if (used.getOrDefault(storage, 0L) > limit) {
+        if (used.getOrDefault(storage, 0L) - (areDeadLetters ? deadLetters.getOrDefault(storage, 0L) : 0) > limit) {
             say(storage, now);
             return true;
         }
@@ -155,8 +196,13 @@ final class StoreUsage {
     private void sum(long now) {
         used.clear();
         offered.clear();
-        groups.forEach(
-                group -> group.held().values().forEach(held -> used.merge(held.storage(), held.bytes(), Long::sum)));
+        deadLetters.clear();
+        for (HostedGroup group : groups) {
+            for (Held held : group.held().values()) {
+                used.merge(held.storage(), held.bytes() + held.deadLetterBytes(), Long::sum);
+                deadLetters.merge(held.storage(), held.deadLetterBytes(), Long::sum);
+            }
+        }
         hasSummed = true;
         summedAtNanos = now;
     }

@@ -21,13 +21,13 @@ import io.tidemark.stream.leader.BlockCache;
 import io.tidemark.stream.leader.Retirement;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.StoreLimits;
+import io.tidemark.stream.model.StreamConfig.Storage;
 import io.tidemark.stream.state.Departure;
 import io.tidemark.stream.state.StreamStateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamGroups implements LocalStreams {
     private final GroupRuntime runtime;
     private final BlockCache blocks = BlockCache.ofHeap();
+    private final WaitingPages pages = new WaitingPages(Runtime.getRuntime().maxMemory() / 16);
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> byStream = new ConcurrentHashMap<>();
     private final StoreUsage usage;
@@ -83,7 +84,7 @@ public final class StreamGroups implements LocalStreams {
 
     private GroupSpec<StreamEntry, StreamReply, StreamEffect> spec(
             GroupId id, String name, List<Peer> founders, Set<Integer> streams, @Nullable Seed seed) {
-        HostedGroup hosted = new HostedGroup(name, streams, runtime, blocks, usage, this::leads);
+        HostedGroup hosted = new HostedGroup(name, streams, runtime, blocks, pages, usage, this::leads);
         groups.put(id, hosted);
         streams.forEach(stream -> byStream.put(stream, hosted));
         return new GroupSpec<>(id, name, founders, new StreamStateMachine(), hosted, seed);
@@ -241,9 +242,14 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /** How many bytes this node's replica of the stream holds; empty where there is none, or nobody knows yet. */
-    public OptionalLong held(int stream) {
+    public Optional<Held> held(int stream) {
         HostedGroup hosted = byStream.get(stream);
-        return hosted == null ? OptionalLong.empty() : usage.held(hosted, stream);
+        return hosted == null ? Optional.empty() : usage.held(hosted, stream);
+    }
+
+    /** How many more bytes this node's streams may hold. */
+    public long room(Storage storage) {
+        return usage.room(storage);
     }
 
     @Override

@@ -97,7 +97,9 @@ public final class ApiRouter {
     public Handling handle(ApiRequest request, ApiLoop loop) {
         String subject = request.subject();
         if (subject.startsWith(AckSubject.PREFIX)) {
-            return loop.acks().ack(request);
+            return services.accounts().isEnabled(request.account())
+                    ? loop.acks().ack(request)
+                    : Handling.NOT_HANDLED;
         }
         if (subject.startsWith(FLOW_CONTROL_PREFIX)) {
             return loop.acks().flowControl(request);
@@ -215,10 +217,14 @@ public final class ApiRouter {
         String levelHeader = HeaderBlock.value(request.headers(), REQUIRED_LEVEL);
         boolean isLevelTooHigh = levelHeader != null && isLevelTooHigh(levelHeader);
         if (tokens.size() == 5 && startsWith(tokens, "CONSUMER", "MSG", "NEXT")) {
-            return consumers.next(request, tokens.get(3), tokens.get(4), isLevelTooHigh);
+            return services.accounts().isEnabled(request.account())
+                    ? consumers.next(request, tokens.get(3), tokens.get(4), isLevelTooHigh)
+                    : Handling.NOT_HANDLED;
         }
         if (tokens.size() >= 3 && startsWith(tokens, "DIRECT", "GET")) {
-            return messages.direct(request, tokens.get(2), tokens.subList(3, tokens.size()), isLevelTooHigh);
+            return services.accounts().isEnabled(request.account())
+                    ? messages.direct(request, tokens.get(2), tokens.subList(3, tokens.size()), isLevelTooHigh)
+                    : Handling.NOT_HANDLED;
         }
         ApiOperation system = operation(systemOperations, tokens);
         if (system != null) {

@@ -20,4 +20,5 @@ public record ApiServices(
         ServerIdentity server,
         LongSupplier nowNanos,
         Path scratch,
+        StoreRoom room,
         boolean isStrict) {}

@@ -32,7 +32,8 @@ final class BackupApi {
     static final String PREFIX = "$JS.SNAPSHOT.";
     private static final String SNAPSHOT_ACK = PREFIX + "ACK.";
     private static final String RESTORE_CHUNK = PREFIX + "RESTORE.";
-    private static final int MAX_UNDER_WAY = 16;
+    private static final int MAX_OF_ACCOUNT = 16;
+    private static final int MAX_UNDER_WAY = 4 * MAX_OF_ACCOUNT;
     private static final int ID_LENGTH = 22;
 
     private final ApiServices services;
@@ -40,15 +41,19 @@ final class BackupApi {
     private final Descriptions descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
-    private final Map<String, SnapshotJob> snapshots = new ConcurrentHashMap<>();
-    private final Map<String, RestoreJob> restores = new ConcurrentHashMap<>();
+    private final Map<String, UnderWay<SnapshotJob>> snapshots = new ConcurrentHashMap<>();
+    private final Map<String, UnderWay<RestoreJob>> restores = new ConcurrentHashMap<>();
     private final ExecutorService threads = threads();
+    private final Uploads uploads;
+
+    private record UnderWay<J>(String account, J job) {}
 
     BackupApi(ApiServices services, StreamIndex index, Descriptions descriptions, Advisories advisories) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
         this.advisories = advisories;
+        uploads = new Uploads(services.room());
         clusters = new ClusterViews(services.server());
     }
 
@@ -66,9 +71,14 @@ final class BackupApi {
     }
 
     /** Counts and adds at once, since requests come on many threads. False where too many are under way. */
-    private static <J> boolean claim(Map<String, J> underWay, String id, J job) {
+    private static <J> boolean claim(Map<String, UnderWay<J>> underWay, String account, String id, J job) {
         synchronized (underWay) {
-            return underWay.size() < MAX_UNDER_WAY && underWay.put(id, job) == null;
+            long own = underWay.values().stream()
+                    .filter(other -> other.account().equals(account))
+                    .count();
+            return own < MAX_OF_ACCOUNT
+                    && underWay.size() < MAX_UNDER_WAY
+                    && underWay.put(id, new UnderWay<>(account, job)) == null;
         }
     }
 
@@ -76,17 +86,18 @@ final class BackupApi {
     boolean take(ApiRequest request) {
         if (request.subject().startsWith(SNAPSHOT_ACK)) {
             List<String> tokens = Tokens.of(request.subject());
-            SnapshotJob job = tokens.size() == 7 ? snapshots.get(tokens.get(4)) : null;
-            if (job != null) {
-                job.acked(tokens.get(5));
+            UnderWay<SnapshotJob> found = tokens.size() == 7 ? snapshots.get(tokens.get(4)) : null;
+            if (found != null) {
+                found.job().acked(tokens.get(5));
             }
-            return job != null;
+            return found != null;
         }
-        RestoreJob job = request.subject().startsWith(RESTORE_CHUNK) ? restores.get(request.subject()) : null;
-        if (job != null) {
-            job.take(request);
+        UnderWay<RestoreJob> found =
+                request.subject().startsWith(RESTORE_CHUNK) ? restores.get(request.subject()) : null;
+        if (found != null) {
+            found.job().take(request);
         }
-        return job != null;
+        return found != null;
     }
 
     CompletableFuture<ApiAnswer> snapshot(ApiCall call) {
@@ -113,7 +124,7 @@ final class BackupApi {
         String id = RandomName.of(ID_LENGTH);
         String ackPrefix = SNAPSHOT_ACK + call.streamName() + "." + id + ".";
         SnapshotJob job = new SnapshotJob(services, advisories, call.request(), request, stream, status, ackPrefix);
-        if (!claim(snapshots, id, job)) {
+        if (!claim(snapshots, call.account(), id, job)) {
             return call.failure(JetStreamApiError.SNAPSHOT_FAILED.with("too many snapshots in progress"));
         }
         advisories.snapshotCreated(call.request(), call.streamName(), status.state());
@@ -148,13 +159,23 @@ final class BackupApi {
             return call.with(
                     StreamConfigRules.completeUpdate(request.config(), limits.server()),
                     config -> call.with(StreamConfigRules.completeNew(request.hidden(), limits.server()), hidden -> {
+                        if (StreamApi.hasTooManyConsumers(limits, config)) {
+                            return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
+                        }
                         if (index.find(call.account(), call.streamName()) != null) {
                             return call.refused(JetStreamApiError.STREAM_NAME_IN_USE_FOR_RESTORE);
                         }
                         return begin(
                                         call,
                                         chunks,
-                                        new StreamRestorer(services, call.account(), limits, request, config, hidden))
+                                        new StreamRestorer(
+                                                services,
+                                                call.account(),
+                                                call.request().client(),
+                                                limits,
+                                                request,
+                                                config,
+                                                hidden))
                                 ? call.succeeded(json -> json.text("deliver_subject", chunks))
                                 : call.refused(JetStreamApiError.RESTORE_FAILED.with("too many restores in progress"));
                     }));
@@ -163,8 +184,8 @@ final class BackupApi {
 
     /** False where too many are under way. */
     private boolean begin(ApiCall call, String chunks, StreamRestorer restorer) {
-        RestoreJob job = new RestoreJob(services, advisories, call, restorer, () -> restored(call));
-        if (!claim(restores, chunks, job)) {
+        RestoreJob job = new RestoreJob(services, advisories, call, restorer, uploads, () -> restored(call));
+        if (!claim(restores, call.account(), chunks, job)) {
             return false;
         }
         advisories.restoreCreated(call.request(), call.streamName());

@@ -6,4 +6,7 @@ import io.tidemark.gateway.json.AdvisoryJson.ClientView;
 public interface ClientDescription {
     /** The connection, for the audit. */
     ClientView view();
+
+    /** Whether it may publish to all that the subject covers, in the request's account. */
+    boolean mayPublish(String subject);
 }

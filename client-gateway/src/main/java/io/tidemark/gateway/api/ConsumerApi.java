@@ -327,6 +327,11 @@ final class ConsumerApi {
         WantedConsumer known = services.meta().image().stream(stream)
                 .map(found -> found.consumers().get(config.name()))
                 .orElse(null);
+        Optional<Rejected> forbidden = DeadLetterRights.check(
+                services.meta().image(), call.account(), call.request().client(), config, known);
+        if (forbidden.isPresent()) {
+            return call.refused(forbidden.get());
+        }
         if (movesListener(call, known, config, action)) {
             return call.refused(JetStreamApiError.CONSUMER_NAME_IN_USE);
         }

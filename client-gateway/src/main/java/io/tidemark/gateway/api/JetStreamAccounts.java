@@ -11,6 +11,16 @@ public interface JetStreamAccounts {
     @Nullable
     AccountLimits limits(String account);
 
+    /** As {@link #limits} says, for each pull and direct get. */
+    default boolean isEnabled(String account) {
+        return limits(account) != null;
+    }
+
+    /** False while this node hasn't got the account's JWT: then it can't tell whether JetStream is enabled. */
+    default boolean isKnown(String account) {
+        return true;
+    }
+
     boolean isSystem(String account);
 
     /**

@@ -4,11 +4,13 @@ import io.tidemark.gateway.json.ApiErrorJson;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
@@ -31,11 +33,18 @@ final class RestoreJob {
     private final Advisories advisories;
     private final ApiCall call;
     private final StreamRestorer restorer;
+    private final Uploads uploads;
     private final Supplier<Bytes> restored;
     private final BlockingQueue<ApiRequest> chunks = new ArrayBlockingQueue<>(MAX_CHUNKS);
 
     /** The chunk that is being written; null where none is. Owned by the job's thread. */
     private @Nullable ApiRequest taken;
+
+    /** What {@link #uploads} has counted. Owned by the job's thread. */
+    private long uploadedBytes;
+
+    /** Guarded by this. */
+    private boolean hasEnded;
 
     /** {@code restored} makes the answer that shows the new stream. */
     RestoreJob(
@@ -43,18 +52,35 @@ final class RestoreJob {
             Advisories advisories,
             ApiCall call,
             StreamRestorer restorer,
+            Uploads uploads,
             Supplier<Bytes> restored) {
         this.services = services;
         this.advisories = advisories;
         this.call = call;
         this.restorer = restorer;
+        this.uploads = uploads;
         this.restored = restored;
     }
 
     /** A chunk came; the empty one is the last. Any thread. */
-    void take(ApiRequest chunk) {
-        if (!chunks.offer(chunk)) {
+    synchronized void take(ApiRequest chunk) {
+        int size = chunk.payload().size();
+        if (hasEnded) {
+            answer(chunk, failure("it has ended"));
+        } else if (!uploads.memory().take(size)) {
+            answer(chunk, failure("the backups that are being restored need more memory than this node has"));
+        } else if (!chunks.offer(chunk)) {
+            uploads.memory().giveBack(size);
             answer(chunk, failure("more than " + MAX_CHUNKS + " chunks on their way"));
+        }
+    }
+
+    /** Answers the chunks that still wait, and gives their memory back. */
+    private synchronized void end(Bytes answer) {
+        hasEnded = true;
+        for (ApiRequest chunk = chunks.poll(); chunk != null; chunk = chunks.poll()) {
+            uploads.memory().giveBack(chunk.payload().size());
+            answer(chunk, answer);
         }
     }
 
@@ -72,14 +98,18 @@ final class RestoreJob {
             answer(last, restore(file));
             advisories.restoreCompleted(call.request(), call.streamName(), startNanos, bytes);
         } catch (IOException e) {
-            LOG.error("restore failed stream={}", call.streamName(), e);
-            Bytes failure = failure(String.valueOf(e.getMessage()));
+            LOG.warn("restore failed stream={} cause={}", call.streamName(), e.toString());
+            Bytes failure = e instanceof StreamRestorer.RefusedException refused
+                    ? ApiErrorJson.response(ANSWER, refused.reason())
+                    : failure(String.valueOf(e.getMessage()));
             if (taken != null) {
                 answer(taken, failure);
             }
-            chunks.forEach(waiting -> answer(waiting, failure));
+            end(failure);
         } finally {
+            end(failure("it has ended"));
             delete(file);
+            uploads.remove(call.account(), uploadedBytes);
         }
     }
 
@@ -92,6 +122,13 @@ final class RestoreJob {
                 if (chunk == null || chunk.payload().isEmpty()) {
                     return chunk;
                 }
+                uploads.memory().giveBack(chunk.payload().size());
+                Optional<Rejected> full = uploads.add(
+                        call.account(), restorer.config(), chunk.payload().size());
+                if (full.isPresent()) {
+                    throw new StreamRestorer.RefusedException(full.get());
+                }
+                uploadedBytes += chunk.payload().size();
                 out.write(
                         chunk.payload().array(),
                         chunk.payload().offset(),
@@ -107,7 +144,7 @@ final class RestoreJob {
 
     private Bytes restore(Path file) {
         try {
-            restorer.restore(file);
+            restorer.restore(file, uploads.memory());
             advisories.streamCreated(call.account(), call.streamName());
             return restored.get();
         } catch (StreamRestorer.RefusedException e) {

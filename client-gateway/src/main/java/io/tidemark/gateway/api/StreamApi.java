@@ -249,7 +249,7 @@ final class StreamApi {
         });
     }
 
-    private static boolean hasTooManyConsumers(AccountLimits limits, StreamConfig config) {
+    static boolean hasTooManyConsumers(AccountLimits limits, StreamConfig config) {
         return limits.maxConsumers() > 0 && config.limits().maxConsumers() > limits.maxConsumers();
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.gateway.backup.ArchivedConsumer;
 import io.tidemark.gateway.backup.ArchivedMessage;
 import io.tidemark.gateway.backup.BackupContents;
 import io.tidemark.gateway.backup.BackupReader;
+import io.tidemark.gateway.backup.RestoreMemory;
 import io.tidemark.gateway.json.BackupJson;
 import io.tidemark.gateway.json.BackupJson.RestoreRequest;
 import io.tidemark.gateway.json.BackupJson.RestoredConsumer;
@@ -28,6 +29,7 @@ import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.OriginMark;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.RequestLimits;
 import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamSource;
 import java.io.IOException;
@@ -36,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
@@ -52,6 +55,7 @@ final class StreamRestorer {
 
     private final ApiServices services;
     private final String account;
+    private final ClientDescription client;
     private final AccountLimits limits;
     private final RestoreRequest request;
     private final StreamConfig config;
@@ -78,23 +82,38 @@ final class StreamRestorer {
     StreamRestorer(
             ApiServices services,
             String account,
+            ClientDescription client,
             AccountLimits limits,
             RestoreRequest request,
             StreamConfig config,
             StreamConfig hidden) {
         this.services = services;
         this.account = account;
+        this.client = client;
         this.limits = limits;
         this.request = request;
         this.config = config;
         this.hidden = hidden;
     }
 
+    StreamConfig config() {
+        return config;
+    }
+
     /** Blocks until the stream is there, whole. */
-    void restore(Path file) throws IOException {
-        BackupReader reader = BackupReader.open(file, config.name(), request.firstSequence());
+    void restore(Path file, RestoreMemory memory) throws IOException {
+        try (BackupReader reader = BackupReader.open(file, config.name(), request.firstSequence(), memory)) {
+            restore(reader);
+        }
+    }
+
+    private void restore(BackupReader reader) throws IOException {
         BackupContents contents = reader.check();
         long lastSequence = Math.max(contents.lastSequence(), lastSequence(contents.state()));
+        Optional<Rejected> tooLarge = RequestLimits.checkSequence("last_seq", lastSequence);
+        if (tooLarge.isPresent()) {
+            throw new RefusedException(tooLarge.get());
+        }
         List<RestoredConsumer> consumers = new ArrayList<>();
         for (ArchivedConsumer consumer : contents.consumers()) {
             consumers.add(accepted(BackupJson.readConsumer(consumer.definition())));
@@ -158,6 +177,10 @@ final class StreamRestorer {
             throws IOException {
         ConsumerConfig complete =
                 accepted(ConsumerConfigRules.complete(consumer.config().named(name), config, limits.server(), name));
+        Optional<Rejected> forbidden = DeadLetterRights.check(services.meta().image(), account, client, complete, null);
+        if (forbidden.isPresent()) {
+            throw new RefusedException(forbidden.get());
+        }
         MetaReply.Put put = put(services.meta()
                 .putConsumer(id, complete, Action.CREATE, limits.maxConsumers(), PutConsumer.ANY)
                 .join());
@@ -175,6 +198,9 @@ final class StreamRestorer {
     private void fill(int stream, BackupReader reader, long lastSequence) throws IOException {
         Batch batch = new Batch();
         reader.messages(message -> {
+            if (message.subject().utf8().chars().anyMatch(each -> " \t\r\n".indexOf(each) >= 0)) {
+                throw new IOException("the subject of message " + message.sequence() + " holds a blank or a line end");
+            }
             batch.add(message);
             note(message.headers());
             if (batch.isFull()) {

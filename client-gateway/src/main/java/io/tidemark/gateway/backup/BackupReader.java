@@ -12,9 +12,10 @@ import java.util.Arrays;
  * A backup that lies in a file, written by nats-server 2.2 or newer, or by {@link BackupWriter}. Read it whole with
  * {@link #check} before its messages are used: marks of deleted ones may come behind them. One owner at a time.
  */
-public final class BackupReader {
+public final class BackupReader implements AutoCloseable {
     private final Path file;
     private final Archive archive;
+    private final KeptBytes kept;
 
     /** Where messages go, in ascending order. */
     public interface MessageSink {
@@ -30,7 +31,8 @@ public final class BackupReader {
         void messages(InputStream content, MessageSink sink) throws IOException;
     }
 
-    private BackupReader(Path file, Archive archive) {
+    private BackupReader(Path file, Archive archive, KeptBytes kept) {
+        this.kept = kept;
         this.file = file;
         this.archive = archive;
     }
@@ -41,26 +43,26 @@ public final class BackupReader {
      * @param stream the name of the stream that it was taken from
      * @param firstSequence what the stream's state says: messages below it were removed; older archives don't hold that
      */
-    public static BackupReader open(Path file, String stream, long firstSequence) throws IOException {
-        return open(
-                file, stream, firstSequence, new KeptBytes(Runtime.getRuntime().maxMemory() / 4));
-    }
-
-    static BackupReader open(Path file, String stream, long firstSequence, KeptBytes kept) throws IOException {
-        try (InputStream content = content(file)) {
+    public static BackupReader open(Path file, String stream, long firstSequence, RestoreMemory memory)
+            throws IOException {
+        KeptBytes kept = new KeptBytes(memory);
+        try (InputStream content = content(file, kept)) {
             byte[] first = content.readNBytes(BackupWriter.MAGIC.length);
             return new BackupReader(
                     file,
                     Arrays.equals(first, BackupWriter.MAGIC)
                             ? new EntryArchive(kept)
-                            : new BlockArchive(stream, firstSequence, kept));
+                            : new BlockArchive(stream, firstSequence, kept),
+                    kept);
         } catch (EOFException e) {
             throw cutOff(e);
+        } finally {
+            kept.release();
         }
     }
 
     public BackupContents check() throws IOException {
-        try (InputStream content = content(file)) {
+        try (InputStream content = content(file, kept)) {
             return archive.check(content);
         } catch (EOFException e) {
             throw cutOff(e);
@@ -72,12 +74,18 @@ public final class BackupReader {
     }
 
     public void messages(MessageSink sink) throws IOException {
-        try (InputStream content = content(file)) {
+        try (InputStream content = content(file, kept)) {
             archive.messages(content, sink);
         }
     }
 
-    private static InputStream content(Path file) throws IOException {
-        return new S2Input(new BufferedInputStream(Files.newInputStream(file), 1 << 16));
+    /** Gives its memory back. */
+    @Override
+    public void close() {
+        kept.release();
+    }
+
+    private static InputStream content(Path file, KeptBytes kept) throws IOException {
+        return new S2Input(new BufferedInputStream(Files.newInputStream(file), 1 << 16), kept);
     }
 }

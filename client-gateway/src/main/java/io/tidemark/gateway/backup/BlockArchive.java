@@ -77,6 +77,9 @@ final class BlockArchive implements BackupReader.Archive {
             String path = file.getName();
             Matcher block = BLOCK.matcher(path);
             Matcher consumer = CONSUMER.matcher(path);
+            if (!block.matches() && !IGNORED.matcher(path).matches()) {
+                kept.passes(Math.min(file.getRealSize(), MAX_FILE));
+            }
             if (block.matches() && path.endsWith(".idx")) {
                 readDeleted(new DataInputStream(files));
             } else if (block.matches()) {
@@ -109,7 +112,7 @@ final class BlockArchive implements BackupReader.Archive {
         for (TarArchiveEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
             Matcher block = BLOCK.matcher(file.getName());
             if (block.matches() && block.group(2).equals("blk")) {
-                BlockRecords records = new BlockRecords(stream, block.group(1), files);
+                BlockRecords records = new BlockRecords(stream, block.group(1), files, kept);
                 while (records.next()) {
                     long sequence = records.sequence();
                     if (records.isMessage() && sequence >= firstSequence && !deleted.contains(sequence)) {
@@ -122,7 +125,7 @@ final class BlockArchive implements BackupReader.Archive {
 
     /** Counts messages, and keeps the highest sequence. */
     private void checkBlock(String number, InputStream in, long[] seen) throws IOException {
-        BlockRecords records = new BlockRecords(stream, number, in);
+        BlockRecords records = new BlockRecords(stream, number, in, kept);
         long last = 0;
         while (records.next()) {
             if (records.isTombstone()) {

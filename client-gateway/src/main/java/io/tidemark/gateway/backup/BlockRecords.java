@@ -26,12 +26,14 @@ final class BlockRecords {
     private static final long TOMBSTONE = 1L << 62;
 
     private final InputStream in;
+    private final KeptBytes kept;
     private final String number;
     private final HighwayHash hash;
     private ByteBuffer record = ByteBuffer.allocate(0);
     private boolean hasHeaders;
 
-    BlockRecords(String stream, String number, InputStream in) {
+    BlockRecords(String stream, String number, InputStream in, KeptBytes kept) {
+        this.kept = kept;
         this.in = in;
         this.number = number;
         hash = HighwayHash.keyed(stream + "-" + number);
@@ -51,6 +53,7 @@ final class BlockRecords {
         if (size < MIN_SIZE || size > MAX_SIZE) {
             throw damaged(null);
         }
+        kept.passesMessage(size);
         byte[] rest = in.readNBytes(size - 4);
         if (rest.length < size - 4) {
             throw new EOFException();

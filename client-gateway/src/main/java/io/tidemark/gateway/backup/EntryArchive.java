@@ -69,7 +69,7 @@ final class EntryArchive implements BackupReader.Archive {
     }
 
     /** Returns the stream's state. */
-    private static Bytes begin(DataInputStream in) throws IOException {
+    private Bytes begin(DataInputStream in) throws IOException {
         in.skipNBytes(BackupWriter.MAGIC.length);
         Entry first = next(in);
         if (!first.name().utf8().equals(BackupWriter.STATE)) {
@@ -78,12 +78,18 @@ final class EntryArchive implements BackupReader.Archive {
         return first.payload();
     }
 
-    private static Entry next(DataInputStream in) throws IOException {
+    private Entry next(DataInputStream in) throws IOException {
         int nameSize = size(in, MAX_NAME);
         long timeNanos = Varints.signed(in);
         long sequence = Varints.unsigned(in);
         int headerSize = size(in, MAX_CONTENT);
         int payloadSize = size(in, MAX_CONTENT);
+        long size = (long) nameSize + headerSize + payloadSize;
+        if (sequence == 0) {
+            kept.passes(size);
+        } else {
+            kept.passesMessage(size);
+        }
         return new Entry(bytes(in, nameSize), timeNanos, sequence, bytes(in, headerSize), bytes(in, payloadSize));
     }
 

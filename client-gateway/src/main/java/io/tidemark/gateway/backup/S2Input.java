@@ -16,11 +16,13 @@ final class S2Input extends InputStream {
     private static final int CHECKSUM = 4;
 
     private final DataInputStream in;
+    private final KeptBytes kept;
     private byte[] block = new byte[0];
     private int at;
     private int end;
 
-    S2Input(InputStream in) {
+    S2Input(InputStream in, KeptBytes kept) {
+        this.kept = kept;
         this.in = new DataInputStream(in);
     }
 
@@ -88,6 +90,7 @@ final class S2Input extends InputStream {
         if (size < CHECKSUM) {
             throw new BackupException("a frame without checksum");
         }
+        kept.passes(size);
         int expected = Integer.reverseBytes(in.readInt());
         byte[] content = in.readNBytes(size - CHECKSUM);
         if (content.length < size - CHECKSUM) {
@@ -107,7 +110,7 @@ final class S2Input extends InputStream {
     private void decode(byte[] content) throws BackupException {
         try {
             Elements elements = new Elements(content);
-            block = elements.decode();
+            block = elements.decode(kept);
             end = block.length;
         } catch (IndexOutOfBoundsException e) {
             throw new BackupException("a compressed block is damaged", e);
@@ -126,7 +129,7 @@ final class S2Input extends InputStream {
             this.from = from;
         }
 
-        byte[] decode() throws BackupException {
+        byte[] decode(KeptBytes kept) throws BackupException {
             long length = 0;
             int shift = 0;
             int octet;
@@ -138,6 +141,7 @@ final class S2Input extends InputStream {
             if (length > MAX_BLOCK) {
                 throw new BackupException("a compressed block of " + length + " bytes");
             }
+            kept.passes(length);
             to = new byte[(int) length];
             while (next < from.length) {
                 element();

@@ -3,6 +3,7 @@ package io.tidemark.gateway.json;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
+import io.tidemark.stream.model.Durations;
 import io.tidemark.stream.model.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
@@ -13,6 +14,7 @@ public final class AckPayloadJson {
     private static final AckPayload PLAIN = new AckPayload(AckKind.ACK, 0, "", null);
     private static final AckPayload IN_PROGRESS = new AckPayload(AckKind.IN_PROGRESS, 0, "", null);
     private static final AckPayload OTHER = new AckPayload(AckKind.OTHER, 0, "", null);
+    private static final int MAX_REASON_LENGTH = 8192;
     private static final Bytes ACK = Bytes.utf8("+ACK");
 
     private static final FieldTable<Draft, Void> NAK = FieldTable.<Draft, Void>lenient("ConsumerNakOptions")
@@ -45,14 +47,24 @@ public final class AckPayloadJson {
             return IN_PROGRESS;
         }
         if (text.startsWith("-NAK")) {
-            return new AckPayload(AckKind.NAK, delay(text.substring(4).strip()), "", null);
+            return new AckPayload(
+                    AckKind.NAK, Durations.bounded(delay(text.substring(4).strip())), "", null);
         }
         if (text.startsWith("+NXT")) {
             return new AckPayload(AckKind.NEXT, 0, "", PullRequestJson.read(payload.slice(4, payload.size())));
         }
         return text.startsWith("+TERM")
-                ? new AckPayload(AckKind.TERMINATE, 0, text.substring(5).strip(), null)
+                ? new AckPayload(AckKind.TERMINATE, 0, reason(text.substring(5).strip()), null)
                 : OTHER;
+    }
+
+    /** The words go into a header of the dead letter, so they have to be one short line. */
+    private static String reason(String words) {
+        StringBuilder line = new StringBuilder();
+        words.codePoints()
+                .limit(MAX_REASON_LENGTH)
+                .forEach(each -> line.appendCodePoint(Character.isISOControl(each) ? ' ' : each));
+        return line.toString();
     }
 
     /** What can't be read, or is negative, is no delay. */

@@ -2,6 +2,9 @@ package io.tidemark.gateway.json;
 
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.RequestLimits;
+import java.util.Optional;
 
 /** The body of a purge request. */
 public final class PurgeRequestJson {
@@ -35,6 +38,10 @@ public final class PurgeRequestJson {
         private long keep;
 
         private Checked<PurgeRequest> request() {
+            Optional<Rejected> tooLarge = RequestLimits.checkSequence("seq", sequence);
+            if (tooLarge.isPresent() && (filter.isEmpty() || filter.equals(">"))) {
+                return new Checked.Refused<>(tooLarge.get()); // The stream would go on there.
+            }
             return sequence != 0 && keep != 0
                     ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())
                     : new Checked.Accepted<>(new PurgeRequest(filter, sequence, keep));

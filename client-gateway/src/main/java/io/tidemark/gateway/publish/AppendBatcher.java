@@ -29,6 +29,9 @@ public final class AppendBatcher {
     /** Headers included. What is larger can be published, but not stored: a Raft entry holds it whole. */
     private static final int MAX_STORED_BYTES = 1 << 20;
 
+    /** Apply refuses larger ones, but reads them first. */
+    private static final int MAX_HEADER_BYTES = 65_535;
+
     private static final int SWEEP_SIZE = 256;
 
     private final long gateway;
@@ -86,6 +89,10 @@ public final class AppendBatcher {
         int size = message.headers().size() + message.payload().size();
         if (size > MAX_STORED_BYTES) {
             reject(stream, account, message, JetStreamApiError.MESSAGE_TOO_LARGE);
+            return true;
+        }
+        if (message.headers().size() > MAX_HEADER_BYTES) {
+            reject(stream, account, message, JetStreamApiError.HEADERS_TOO_LARGE);
             return true;
         }
         StreamAppender appender = appender(stream.number());

@@ -4,6 +4,7 @@ import io.tidemark.gateway.subject.Congestion;
 import io.tidemark.gateway.subject.InternalService;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.RelayedRights;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,7 +66,8 @@ final class StoreRelay implements InternalService, Congestion.Room {
         if (routes.storeNodes().isEmpty()) {
             return false;
         }
-        Message message = new Message(request.subject(), request.reply(), request.headers(), request.payload());
+        Message message =
+                new Message(request.subject(), request.reply(), RelayedRights.headers(request), request.payload());
         Delivery delivery = Delivery.forServices(request.requester().account(), message);
         boolean isFull;
         synchronized (this) {

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.session;
 
+import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.subject.InternalService;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.MessageTrace;
@@ -16,6 +17,7 @@ import io.tidemark.gateway.wire.WireText;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Subject;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What one client publishes: whether it may, and to whom it goes. Owned by its event loop. */
@@ -131,7 +133,15 @@ final class Publishing implements Publisher {
                 inbox.pulled();
             }
         }
+        User user = Objects.requireNonNull(client.user());
         return service.offer(new InternalService.Request(
-                request, new InternalService.Requester(account, client.userName(), id, loop.number())));
+                request,
+                new InternalService.Requester(
+                        account,
+                        user.name(),
+                        id,
+                        loop.number(),
+                        subject ->
+                                user.account().equals(account) && user.publish().permitsPublishToAll(subject))));
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.gateway.subject.InternalService;
 import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.Publisher;
+import io.tidemark.gateway.subject.RelayedRights;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -62,7 +63,9 @@ final class Relayed implements Publisher {
     @Override
     public boolean ask(InternalService service, String account, Message request) {
         loop.serviceOffered();
-        return service.offer(
-                new InternalService.Request(request, new InternalService.Requester(account, "", 0, loop.number())));
+        return service.offer(new InternalService.Request(
+                request,
+                new InternalService.Requester(
+                        account, "", 0, loop.number(), subject -> RelayedRights.mayPublishAll(request))));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.subject;
 
 import io.tidemark.storage.Bytes;
+import java.util.function.Predicate;
 
 /** Answers requests under a prefix of subjects from within the node. */
 public interface InternalService {
@@ -30,6 +31,7 @@ public interface InternalService {
      *
      * @param user empty where nobody logged in
      * @param connectionId the session's number
+     * @param mayPublish whether it may publish to all that a subject covers; never if it has come through an import
      */
-    record Requester(String account, String user, long connectionId, int loop) {}
+    record Requester(String account, String user, long connectionId, int loop, Predicate<String> mayPublish) {}
 }

@@ -4,6 +4,7 @@ import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.Streams;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,8 +93,9 @@ public final class StreamSubjects {
     /** Takes away what the stream doesn't take any more. */
     private void remove(StreamAssignment old, @Nullable StreamAssignment now) {
         SubjectTree<StreamTarget> tree = byAccount.get(old.account());
+        Set<String> kept = now == null ? Set.of() : new HashSet<>(now.config().subjects());
         for (String subject : old.config().subjects()) {
-            if (tree != null && (now == null || !now.config().subjects().contains(subject))) {
+            if (tree != null && !kept.contains(subject)) {
                 tree.remove(subject, other -> other.number() == old.number());
             }
         }

@@ -1,6 +1,8 @@
 package io.tidemark.gateway.subject;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Values under subjects that may hold wildcards, found by literal subject.
  *
  * <p>Changes exclude each other by this object's lock. Matching takes none: it sees each change that was complete when it
- * began, and may see later ones. What it found is good as long as {@link #generation}, read before, stays the same.
+ * began, and may see later ones. What it found is good as long as {@link #generation}, read before, stays the same. Nothing recurses: a subject may have
+ * thousands of tokens.
  */
 final class SubjectTree<V> {
     private static final Object[] NONE = new Object[0];
@@ -57,7 +60,7 @@ final class SubjectTree<V> {
 
     /** Removes what has joined; false where it isn't there. */
     synchronized boolean leave(String subject, V value) {
-        return remove(root, subject, 0, node -> node.leaves(value) ? value : removeValue(node, value::equals)) != null;
+        return removeAt(subject, node -> node.leaves(value) ? value : removeValue(node, value::equals)) != null;
     }
 
     private Node grow(String subject) {
@@ -116,51 +119,40 @@ final class SubjectTree<V> {
 
     /** Shows all that there is, with the subject that it stands under. */
     void each(BiConsumer<String, ? super V> found) {
-        each(root, "", found);
+        StringBuilder subject = new StringBuilder();
+        Deque<Branch> left = new ArrayDeque<>();
+        root.eachChild((token, child) -> left.push(new Branch(child, token, 0)));
+        while (!left.isEmpty()) {
+            Branch branch = left.pop();
+            subject.setLength(branch.at);
+            subject.append(branch.token);
+            if (branch.node.hasValues()) {
+                String text = subject.toString();
+                show(branch.node, value -> found.accept(text, value));
+            }
+            int length = subject.append('.').length();
+            branch.node.eachChild((token, child) -> left.push(new Branch(child, token, length)));
+        }
     }
 
-    private void each(Node node, String subject, BiConsumer<String, ? super V> found) {
-        show(node, value -> found.accept(subject, value));
-        String prefix = subject.isEmpty() ? "" : subject + ".";
-        Node any = node.any;
-        if (any != null) {
-            each(any, prefix + "*", found);
-        }
-        Node rest = node.rest;
-        if (rest != null) {
-            each(rest, prefix + ">", found);
-        }
-        node.children.forEach((token, child) -> each(child, prefix + token, found));
-    }
+    /** A node that is still to be visited, its token, and a position in the subject. */
+    private record Branch(Node node, String token, int at) {}
 
     /** Shows every value whose subject has a literal one in common with the pattern, which must be valid. */
     void overlapping(String pattern, Consumer<? super V> found) {
-        overlapping(root, pattern, 0, found);
-    }
-
-    private void overlapping(Node node, String pattern, int from, Consumer<? super V> found) {
-        if (from > pattern.length()) {
-            show(node, found);
-            return;
-        }
-        Node rest = node.rest;
-        if (rest != null) {
-            show(rest, found);
-        }
-        int end = tokenEnd(pattern, from);
-        String token = pattern.substring(from, end);
-        boolean takesRest = token.equals(">");
-        boolean isWildcard = takesRest || token.equals("*");
-        List<Node> next = new ArrayList<>(isWildcard ? node.children.values() : List.of());
-        Optional.ofNullable(node.children.get(token)).ifPresent(next::add);
-        Optional.ofNullable(node.any).ifPresent(next::add);
-        for (Node child : next) {
-            if (takesRest) {
-                each(child, "", (subject, value) -> found.accept(value));
-            } else {
-                overlapping(child, pattern, end + 1, found);
+        List<Node> level = List.of(root);
+        for (String token : pattern.split("\\.", -1)) {
+            List<Node> next = new ArrayList<>();
+            for (Node node : level) {
+                node.addMatching(token, token.equals("*") || token.equals(">"), next);
+                Optional.ofNullable(node.rest).ifPresent(rest -> show(rest, found));
             }
+            for (int i = 0; token.equals(">") && i < next.size(); i++) {
+                next.get(i).eachChild((name, child) -> next.add(child));
+            }
+            level = next;
         }
+        level.forEach(node -> show(node, found));
     }
 
     private @Nullable Node find(String subject) {
@@ -185,13 +177,39 @@ final class SubjectTree<V> {
 
     /** Removes the first value under exactly this subject that passes; null where there is none. */
     synchronized @Nullable V remove(String subject, Predicate<? super V> which) {
-        return remove(root, subject, 0, node -> removeValue(node, which));
+        return removeAt(subject, node -> removeValue(node, which));
     }
 
     /** Shows every value whose subject covers the literal one; a subject with an empty token is covered by none. */
     void match(String literal, Consumer<? super V> found) {
-        if (!hasEmptyToken(literal)) {
-            match(root, literal, 0, found);
+        Deque<Branch> left = null; // Most subjects have one way down.
+        Node node = hasEmptyToken(literal) ? null : root;
+        int from = 0;
+        while (node != null) {
+            Node next = null;
+            if (from > literal.length()) {
+                show(node, found);
+            } else {
+                Node rest = node.rest;
+                if (rest != null) {
+                    show(rest, found);
+                }
+                int end = tokenEnd(literal, from);
+                Node any = node.any;
+                Node child = node.children.isEmpty() ? null : node.children.get(literal.substring(from, end));
+                from = end + 1;
+                next = any == null ? child : any;
+                if (any != null && child != null) {
+                    left = left == null ? new ArrayDeque<>(4) : left;
+                    left.push(new Branch(child, "", from));
+                }
+            }
+            if (next == null && left != null && !left.isEmpty()) {
+                Branch branch = left.pop();
+                next = branch.node;
+                from = branch.at;
+            }
+            node = next;
         }
     }
 
@@ -200,21 +218,21 @@ final class SubjectTree<V> {
      * {@code from}, and has as many tokens.
      */
     boolean ignoresTokensFrom(int from, String literal) {
-        return !hasEmptyToken(literal) && ignoresTokensFrom(from, root, literal, 0);
-    }
-
-    private static boolean ignoresTokensFrom(int from, Node node, String literal, int at) {
-        if (at >= from && !node.children.isEmpty()) {
+        if (hasEmptyToken(literal)) {
             return false;
         }
-        int end = tokenEnd(literal, at);
-        if (end == literal.length()) {
-            return true;
+        List<Node> level = List.of(root);
+        for (int at = 0; at <= literal.length() && !level.isEmpty(); at = tokenEnd(literal, at) + 1) {
+            List<Node> next = new ArrayList<>(2);
+            for (Node node : level) {
+                if (at >= from && !node.children.isEmpty()) {
+                    return false;
+                }
+                node.addMatching(literal.substring(at, tokenEnd(literal, at)), false, next);
+            }
+            level = next;
         }
-        Node any = node.any;
-        Node child = node.children.get(literal.substring(at, end));
-        return (any == null || ignoresTokensFrom(from, any, literal, end + 1))
-                && (child == null || ignoresTokensFrom(from, child, literal, end + 1));
+        return true;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock only
@@ -224,23 +242,24 @@ final class SubjectTree<V> {
     }
 
     /** {@code removal} takes a value from the subject's node, or none. */
-    private @Nullable V remove(Node node, String subject, int from, Function<Node, @Nullable V> removal) {
-        if (from > subject.length()) {
-            V removed = removal.apply(node);
-            if (removed != null) {
-                changed(-1);
+    private @Nullable V removeAt(String subject, Function<Node, @Nullable V> removal) {
+        Deque<Branch> parents = new ArrayDeque<>();
+        Node node = root;
+        for (String token : subject.split("\\.", -1)) {
+            parents.push(new Branch(node, token, 0));
+            node = node.child(token);
+            if (node == null) {
+                return null;
             }
-            return removed;
         }
-        int end = tokenEnd(subject, from);
-        String token = subject.substring(from, end);
-        Node child = node.child(token);
-        if (child == null) {
-            return null;
+        V removed = removal.apply(node);
+        if (removed != null) {
+            changed(-1);
         }
-        V removed = remove(child, subject, end + 1, removal);
-        if (child.isEmpty()) {
-            node.drop(token);
+        while (!parents.isEmpty() && node.isEmpty()) {
+            Branch parent = parents.pop();
+            node = parent.node;
+            node.drop(parent.token);
         }
         return removed;
     }
@@ -257,33 +276,6 @@ final class SubjectTree<V> {
         System.arraycopy(old, at + 1, shrunk, at, shrunk.length - at);
         node.values = shrunk.length == 0 ? NONE : shrunk;
         return (V) old[at];
-    }
-
-    private void match(Node node, String literal, int from, Consumer<? super V> found) {
-        Node rest = node.rest;
-        if (rest != null) {
-            show(rest, found);
-        }
-        int end = tokenEnd(literal, from);
-        boolean last = end == literal.length();
-        Node any = node.any;
-        if (any != null) {
-            matchChild(any, literal, last ? -1 : end + 1, found);
-        }
-        if (!node.children.isEmpty()) {
-            Node child = node.children.get(literal.substring(from, end));
-            if (child != null) {
-                matchChild(child, literal, last ? -1 : end + 1, found);
-            }
-        }
-    }
-
-    private void matchChild(Node child, String literal, int from, Consumer<? super V> found) {
-        if (from < 0) {
-            show(child, found);
-        } else {
-            match(child, literal, from, found);
-        }
     }
 
     @SuppressWarnings("unchecked")
@@ -338,6 +330,22 @@ final class SubjectTree<V> {
                 case ">" -> rest;
                 default -> children.get(token);
             };
+        }
+
+        void eachChild(BiConsumer<String, Node> action) {
+            Optional.ofNullable(any).ifPresent(child -> action.accept("*", child));
+            Optional.ofNullable(rest).ifPresent(child -> action.accept(">", child));
+            children.forEach(action);
+        }
+
+        /** Adds the children, but {@link #rest}, that the token leads to. */
+        void addMatching(String token, boolean isWildcard, List<Node> into) {
+            if (isWildcard) {
+                into.addAll(children.values());
+            } else {
+                Optional.ofNullable(children.get(token)).ifPresent(into::add);
+            }
+            Optional.ofNullable(any).ifPresent(into::add);
         }
 
         Node grow(String token) {

@@ -29,6 +29,11 @@ final class ApiFixture implements JetStreamAccounts {
 
     static final ClientDescription CLIENT = new ClientDescription() {
         @Override
+        public boolean mayPublish(String subject) {
+            return true;
+        }
+
+        @Override
         public ClientView view() {
             return new ClientView(NOW_NANOS, "127.0.0.1", 7, ACCOUNT, "", "probe", "java", "1", "n1", "");
         }
@@ -45,7 +50,16 @@ final class ApiFixture implements JetStreamAccounts {
     ApiFixture(String clusterName, String domain, boolean isStrict) {
         this.clusterName = clusterName;
         ServerIdentity server = new ServerIdentity("n1", "NSERVER", "0.0.0.0", clusterName, domain);
-        services = new ApiServices(meta, streams, replies, this, server, () -> NOW_NANOS, Path.of("target"), isStrict);
+        services = new ApiServices(
+                meta,
+                streams,
+                replies,
+                this,
+                server,
+                () -> NOW_NANOS,
+                Path.of("target"),
+                StoreRoom.UNLIMITED,
+                isStrict);
         router = new ApiRouter(services);
         loop = router.newLoop(this::submit);
     }

@@ -1,12 +1,14 @@
 package io.tidemark.gateway.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,11 +24,13 @@ class RestoreJobTest {
 
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private final ApiFixture fixture = ApiFixture.standalone();
+    private volatile long accountBytes = Long.MAX_VALUE;
 
-    /** The client sends the next chunk when it has the answer to the last one. */
-    @Test
-    void whoSentTheChunkThatCantBeKeptHearsWhy(@TempDir Path scratch) throws Exception {
-        ApiRouter router = new ApiRouter(new ApiServices(
+    @TempDir
+    private Path scratch;
+
+    private ApiRouter router() {
+        return new ApiRouter(new ApiServices(
                 fixture.meta,
                 fixture.streams,
                 new Answers(),
@@ -34,22 +38,51 @@ class RestoreJobTest {
                 new ServerIdentity("n1", "NSERVER", "0.0.0.0", "", ""),
                 () -> ApiFixture.NOW_NANOS,
                 scratch,
+                (account, stream) -> new StoreRoom.Free(accountBytes, Long.MAX_VALUE),
                 true));
-        ApiLoop loop = router.newLoop((stream, operation) -> CompletableFuture.failedFuture(
-                new UnavailableException(UnavailableException.Reason.UNREACHABLE, "not needed here")));
+    }
 
-        send(router, loop, "$JS.API.STREAM.RESTORE.S", "{\"config\":{\"name\":\"S\",\"subjects\":[\"s\"]}}");
-        Matcher begun = CHUNKS.matcher(next());
-        assertThat(begun.find()).isTrue();
-        send(router, loop, begun.group(1), "a chunk");
+    /** Returns the subject for the chunks, or the refusal. */
+    private String begin(ApiRouter router, String stream) throws InterruptedException {
+        send(router, "$JS.API.STREAM.RESTORE." + stream, "{\"config\":{\"name\":\"" + stream + "\"}}");
+        String answer = next();
+        Matcher begun = CHUNKS.matcher(answer);
+        return begun.find() ? begun.group(1) : answer;
+    }
+
+    /** The client sends the next chunk when it has the answer to the last one. */
+    @Test
+    void whoSentTheChunkThatCantBeKeptHearsWhy() throws Exception {
+        ApiRouter router = router();
+        String chunks = begin(router, "S");
+        send(router, chunks, "a chunk");
         assertThat(next()).isEmpty();
         deleteAll(scratch);
-        send(router, loop, begun.group(1), "");
+        send(router, chunks, "");
 
         assertThat(next()).contains("\"error\"").contains("restore failed");
     }
 
-    private static void send(ApiRouter router, ApiLoop loop, String subject, String body) {
+    @Test
+    void theUploadsOfAnAccountTogetherStayWithinItsLimit() throws Exception {
+        accountBytes = 0;
+        ApiRouter router = router();
+        String one = begin(router, "S");
+        String two = begin(router, "T");
+
+        send(router, one, "x".repeat(600_000));
+        assertThat(next()).isEmpty();
+        send(router, two, "x".repeat(600_000));
+
+        assertThat(next()).contains("resource limits exceeded for account");
+        send(router, one, "");
+        assertThat(next()).contains("restore failed");
+        await().until(() -> Objects.requireNonNull(scratch.toFile().list()).length == 0);
+    }
+
+    private static void send(ApiRouter router, String subject, String body) {
+        ApiLoop loop = router.newLoop((stream, operation) -> CompletableFuture.failedFuture(
+                new UnavailableException(UnavailableException.Reason.UNREACHABLE, "not needed here")));
         ApiRequest request = new ApiRequest(
                 ApiFixture.ACCOUNT, subject, "_INBOX.1", Bytes.EMPTY, Bytes.utf8(body), ApiFixture.CLIENT);
         assertThat(router.handle(request, loop)).isEqualTo(Handling.HANDLED);

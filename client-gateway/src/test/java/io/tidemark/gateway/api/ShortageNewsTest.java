@@ -38,6 +38,7 @@ final class ShortageNewsTest {
                         new ServerIdentity("n1", "NSERVER", "", "", ""),
                         () -> 1,
                         Path.of("target"),
+                        StoreRoom.UNLIMITED,
                         true),
                 limit);
         ApiRequest info = new ApiRequest(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
 import io.tidemark.gateway.backup.BackupWriter;
+import io.tidemark.gateway.backup.RestoreMemory;
 import io.tidemark.gateway.json.BackupJson;
 import io.tidemark.gateway.json.BackupJson.RestoreRequest;
 import io.tidemark.gateway.json.JsonBody;
@@ -124,11 +125,12 @@ class SuccessorsTest {
         new StreamRestorer(
                         api.services,
                         ApiFixture.ACCOUNT,
+                        ApiFixture.CLIENT,
                         limits,
                         request,
                         accepted(StreamConfigRules.completeUpdate(request.config(), limits.server())),
                         accepted(StreamConfigRules.completeNew(request.hidden(), limits.server())))
-                .restore(file);
+                .restore(file, new RestoreMemory(1 << 30));
     }
 
     private static <T> T accepted(Checked<T> checked) {

@@ -42,7 +42,7 @@ class BackupFuzzTest {
         Fuzz.damage(2, List.of(decompressed(BackupReaderTest.resource(resource))), MAX_BYTES, input -> {
             Path file = compressed(input);
             try {
-                BackupReader reader = BackupReader.open(file, "S", 0);
+                BackupReader reader = BackupReader.open(file, "S", 0, new RestoreMemory(1 << 30));
                 reader.check();
                 reader.messages(message -> assertThat(message.sequence()).isPositive());
             } catch (IOException refused) {
@@ -52,7 +52,7 @@ class BackupFuzzTest {
     }
 
     private static byte[] decompressed(byte[] input) throws IOException {
-        try (InputStream in = new S2Input(new ByteArrayInputStream(input))) {
+        try (InputStream in = new S2Input(new ByteArrayInputStream(input), new KeptBytes(new RestoreMemory(1 << 30)))) {
             return in.readAllBytes();
         }
     }

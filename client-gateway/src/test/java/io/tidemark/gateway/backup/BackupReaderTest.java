@@ -27,7 +27,7 @@ class BackupReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
     void readsWhatNatsServerWrote(String resource) throws IOException {
-        BackupReader reader = BackupReader.open(write(resource(resource)), "S", 2);
+        BackupReader reader = BackupReader.open(write(resource(resource)), "S", 2, new RestoreMemory(1 << 30));
 
         BackupContents contents = reader.check();
 
@@ -59,7 +59,7 @@ class BackupReaderTest {
             }
         }
 
-        BackupReader reader = BackupReader.open(file, "any name", 0);
+        BackupReader reader = BackupReader.open(file, "any name", 0, new RestoreMemory(1 << 30));
         BackupContents contents = reader.check();
 
         assertThat(contents.state().utf8()).isEqualTo("{\"last_seq\":2100}");
@@ -73,13 +73,14 @@ class BackupReaderTest {
     @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
     void refusesDamage(String resource) throws IOException {
         byte[] sound = resource(resource);
-        List<String> messages = messages(BackupReader.open(write(sound), "S", 0));
+        List<String> messages = messages(BackupReader.open(write(sound), "S", 0, new RestoreMemory(1 << 30)));
         List<Integer> unnoticed = new ArrayList<>();
         for (int at = 10; at < sound.length; at++) {
             byte[] damaged = sound.clone();
             damaged[at] ^= 0x10;
             if (isTaken(damaged)
-                    && !messages(BackupReader.open(write(damaged), "S", 0)).equals(messages)) {
+                    && !messages(BackupReader.open(write(damaged), "S", 0, new RestoreMemory(1 << 30)))
+                            .equals(messages)) {
                 unnoticed.add(at);
             }
         }
@@ -91,7 +92,8 @@ class BackupReaderTest {
 
     @Test
     void refusesTheBackupOfAnotherStream() throws IOException {
-        BackupReader reader = BackupReader.open(write(resource("nats-server-2.11.s2")), "T", 0);
+        BackupReader reader =
+                BackupReader.open(write(resource("nats-server-2.11.s2")), "T", 0, new RestoreMemory(1 << 30));
 
         assertThatThrownBy(reader::check).hasMessage("stream names do not match");
     }
@@ -99,14 +101,17 @@ class BackupReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
     void refusesWhatItHasNoMemoryFor(String resource) throws IOException {
-        BackupReader reader = BackupReader.open(write(resource(resource)), "S", 0, new KeptBytes(300));
+        Path file = write(resource(resource));
 
-        assertThatThrownBy(reader::check).hasMessageContaining("more memory");
+        assertThatThrownBy(() ->
+                        BackupReader.open(file, "S", 0, new RestoreMemory(300)).check())
+                .hasMessageContaining("more memory");
     }
 
     private boolean isTaken(byte[] content) throws IOException {
         try {
-            BackupReader.open(write(content), "S", 0).check();
+            BackupReader.open(write(content), "S", 0, new RestoreMemory(1 << 30))
+                    .check();
             return true;
         } catch (IOException e) {
             return false;

@@ -208,6 +208,16 @@ class RequestBodiesTest {
     }
 
     @Test
+    void theReasonOfATermIsOneShortLine() {
+        assertThat(AckPayloadJson.read(Bytes.utf8("+TERM no\r\nNats-Rollup: all"))
+                        .reason())
+                .isEqualTo("no  Nats-Rollup: all");
+        assertThat(AckPayloadJson.read(Bytes.utf8("+TERM " + "x".repeat(100_000)))
+                        .reason())
+                .hasSize(8192);
+    }
+
+    @Test
     void messageDeleteErasesUnlessToldNotTo() {
         assertThat(RequestTable.accepted(MessageDeleteRequestJson.read(JsonBody.strict(Bytes.utf8("{\"seq\":4}"))))
                         .erase())

@@ -40,7 +40,8 @@ class StoreRelayTest {
     });
 
     private boolean offer() {
-        return relay.offer(new Request("$JS.API.X", "inbox", Bytes.EMPTY, MEGABYTE, new Requester("A", "", 1, 0)));
+        return relay.offer(new Request(
+                "$JS.API.X", "inbox", Bytes.EMPTY, MEGABYTE, new Requester("A", "", 1, 0, subject -> true)));
     }
 
     @Test

@@ -51,10 +51,7 @@ final class EntryMapping {
             case REMOVE_EXPIRED ->
                 record.setRemoveExpired(RemoveExpiredRecord.newBuilder()
                         .setCutoffNanos(((StreamCommand.RemoveExpired) command).cutoffNanos()));
-            case FREE ->
-                record.setFree(FreeRecord.newBuilder()
-                        .setLimit(((StreamCommand.Free) command).limit())
-                        .addAllZones(((StreamCommand.Free) command).zones()));
+            case FREE -> record.setFree(record((StreamCommand.Free) command));
             case MARK_INACTIVE ->
                 record.setMarkInactive(MarkInactiveRecord.newBuilder()
                         .setConsumerId(((StreamCommand.MarkInactive) command).consumerId()));
@@ -95,7 +92,9 @@ final class EntryMapping {
                 new StreamCommand.RemoveExpired(record.getRemoveExpired().getCutoffNanos());
             case FREE ->
                 new StreamCommand.Free(
-                        record.getFree().getLimit(), record.getFree().getZonesList());
+                        record.getFree().getLimit(),
+                        record.getFree().getZonesList(),
+                        record.getFree().hasRoomBytes() ? record.getFree().getRoomBytes() : Long.MAX_VALUE);
             case MARK_INACTIVE ->
                 new StreamCommand.MarkInactive(record.getMarkInactive().getConsumerId());
             case PLACE -> read(record.getPlace());
@@ -311,5 +310,11 @@ final class EntryMapping {
         return records.stream()
                 .map(range -> new SequenceRange(range.getFirst(), range.getFirst() + range.getCount() - 1))
                 .toList();
+    }
+
+    private static FreeRecord.Builder record(StreamCommand.Free free) {
+        FreeRecord.Builder record =
+                FreeRecord.newBuilder().setLimit(free.limit()).addAllZones(free.zones());
+        return free.roomBytes() == Long.MAX_VALUE ? record : record.setRoomBytes(free.roomBytes());
     }
 }

@@ -114,9 +114,14 @@ public sealed interface StreamCommand {
      *
      * @param zones the time zones that due schedules wait for; the entry carries their offsets
      */
-    record Free(int limit, List<String> zones) implements StreamCommand {
+    record Free(int limit, List<String> zones, long roomBytes) implements StreamCommand {
         public Free {
             zones = List.copyOf(zones);
+        }
+
+        /** With any room for what schedules publish. */
+        public Free(int limit, List<String> zones) {
+            this(limit, zones, Long.MAX_VALUE);
         }
 
         public Free(int limit) {

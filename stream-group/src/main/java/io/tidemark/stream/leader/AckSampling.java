@@ -14,10 +14,15 @@ final class AckSampling {
     boolean takes(ConsumerConfig config, SplittableRandom random) {
         if (!frequency.equals(config.sampleFrequency())) {
             frequency = config.sampleFrequency();
-            percent = frequency.isEmpty() ? 0 : Integer.parseInt(frequency.replaceFirst("%$", ""));
+            percent = frequency.isEmpty() ? 0 : percentOf(frequency.replaceFirst("%$", ""));
         }
         return percent > 0
                 && config.ackPolicy() == AckPolicy.EXPLICIT
                 && (percent >= PERCENT || random.nextInt(PERCENT) < percent);
+    }
+
+    /** A config may hold a whole number of any length. */
+    private static int percentOf(String number) {
+        return (int) Math.min(PERCENT, Double.parseDouble(number));
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.ConsumerConfig.PriorityPolicy;
 import io.tidemark.stream.model.ConsumerConfig.ReplayPolicy;
+import io.tidemark.stream.model.Durations;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.ConsumerSnapshot;
@@ -125,7 +126,7 @@ abstract class ConsumerService {
         pulls.configure(newConfig);
         inactivity.configure(newConfig.inactiveThresholdNanos(), nowNanos);
         long pauseNanos = newConfig.pauseUntilNanos() - newScope.epochNanos().getAsLong();
-        resumesAtNanos = pauseNanos > 0 ? nowNanos + pauseNanos : Long.MAX_VALUE;
+        resumesAtNanos = pauseNanos > 0 ? nowNanos + Durations.bounded(pauseNanos) : Long.MAX_VALUE;
         client = new ClientMessages(
                 newScope.outbox(), newScope.account(), newScope.config().name(), newConfig);
         if (newConfig.isPush() && targetChanged) {

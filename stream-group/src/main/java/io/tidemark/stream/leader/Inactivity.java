@@ -1,5 +1,7 @@
 package io.tidemark.stream.leader;
 
+import io.tidemark.stream.model.Durations;
+
 /**
  * When a consumer was used last, and whether it is to be removed because that is too long ago. Counts from this leader's
  * readiness on.
@@ -32,7 +34,7 @@ final class Inactivity {
 
     /** True once the consumer is to be marked in the log, unless it turns out to be in use. */
     boolean isOver(long nowNanos) {
-        return thresholdNanos > 0 && !isMarking && nowNanos >= usedAtNanos + thresholdNanos;
+        return thresholdNanos > 0 && !isMarking && nowNanos >= usedAtNanos + Durations.bounded(thresholdNanos);
     }
 
     void marking() {
@@ -57,6 +59,6 @@ final class Inactivity {
     }
 
     long nextDeadlineNanos() {
-        return thresholdNanos > 0 && !isMarking ? usedAtNanos + thresholdNanos : askAtNanos;
+        return thresholdNanos > 0 && !isMarking ? usedAtNanos + Durations.bounded(thresholdNanos) : askAtNanos;
     }
 }

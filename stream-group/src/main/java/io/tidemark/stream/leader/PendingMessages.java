@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.Durations;
 import io.tidemark.stream.state.PendingDelivery;
 import io.tidemark.stream.state.SequenceHolders;
 import io.tidemark.stream.state.SequenceMap;
@@ -104,7 +105,7 @@ final class PendingMessages {
                 long waitNanos = delivery.dueAtNanos() > 0
                         ? delivery.dueAtNanos() - Math.max(timeNanos, delivery.changedAtNanos())
                         : ackWaitNanos(config, entry.count);
-                await(entry, nowNanos + waitNanos);
+                await(entry, nowNanos + Durations.bounded(waitNanos));
             }
         }
     }
@@ -253,9 +254,10 @@ final class PendingMessages {
     /** How long a delivery may stay unanswered. */
     static long ackWaitNanos(ConsumerConfig config, int count) {
         List<Long> backoff = config.backoffNanos();
-        return backoff.isEmpty()
-                ? config.ackWaitNanos()
-                : backoff.get(Math.min(Math.max(count, 1), backoff.size()) - 1);
+        return Durations.bounded(
+                backoff.isEmpty()
+                        ? config.ackWaitNanos()
+                        : backoff.get(Math.min(Math.max(count, 1), backoff.size()) - 1));
     }
 
     /** Where a pending message is. */

@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamResponse.Pin;
+import io.tidemark.stream.model.Durations;
 import java.util.SplittableRandom;
 
 /**
@@ -43,7 +44,7 @@ final class PinnedClient {
 
     /** Its client asked for messages. */
     void used(long nowNanos, long timeoutNanos) {
-        expiresAtNanos = nowNanos + timeoutNanos;
+        expiresAtNanos = nowNanos + Durations.bounded(timeoutNanos);
     }
 
     void release() {

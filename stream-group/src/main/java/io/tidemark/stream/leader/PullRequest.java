@@ -2,6 +2,7 @@ package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamRequest.Claim;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
+import io.tidemark.stream.model.Durations;
 
 /** One waiting pull: what it may still get, and what is on its way to it. */
 final class PullRequest {
@@ -40,8 +41,8 @@ final class PullRequest {
         expires = spec.expiresNanos() > 0;
         claim = spec.claim();
         pinId = claim.pinId();
-        expiresAtNanos = expires ? nowNanos + spec.expiresNanos() : Long.MAX_VALUE;
-        heartbeatNanos = spec.idleHeartbeatNanos();
+        expiresAtNanos = expires ? nowNanos + Durations.bounded(spec.expiresNanos()) : Long.MAX_VALUE;
+        heartbeatNanos = Durations.bounded(spec.idleHeartbeatNanos());
         hasByteBudget = spec.maxBytes() > 0;
         isUncounted = spec.batch() == 0;
         messagesLeft = Math.max(1, spec.batch());

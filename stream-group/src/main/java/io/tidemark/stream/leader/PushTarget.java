@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.Durations;
 import org.jspecify.annotations.Nullable;
 
 /** Where a push consumer's messages go, and how fast: interest, flow control window, rate, idle heartbeats. */
@@ -114,6 +115,6 @@ final class PushTarget {
     }
 
     long nextDeadlineNanos() {
-        return isActive && heartbeatNanos > 0 ? lastSentAtNanos + heartbeatNanos : Long.MAX_VALUE;
+        return isActive && heartbeatNanos > 0 ? lastSentAtNanos + Durations.bounded(heartbeatNanos) : Long.MAX_VALUE;
     }
 }

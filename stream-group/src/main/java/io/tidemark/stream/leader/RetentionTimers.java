@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.model.Durations;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +51,7 @@ final class RetentionTimers {
     /** Something is due; {@code atNanos} is since the epoch, 0 means never. */
     void dueAt(long atNanos, long nowNanos) {
         if (atNanos > 0) {
-            long leftNanos = atNanos - epochNanos.getAsLong();
+            long leftNanos = Durations.bounded(atNanos - epochNanos.getAsLong());
             nextDueNanos = Math.min(nextDueNanos, nowNanos + Math.max(MIN_AGE_WAIT_NANOS, leftNanos));
         }
     }
@@ -83,7 +84,7 @@ final class RetentionTimers {
             nextAgeCheckNanos = Long.MAX_VALUE;
             return;
         }
-        long leftNanos = firstTimeNanos + maxAgeNanos - epochNanos.getAsLong();
+        long leftNanos = firstTimeNanos + Durations.bounded(maxAgeNanos) - epochNanos.getAsLong();
         if (leftNanos > 0) {
             nextAgeCheckNanos = nowNanos + Math.max(MIN_AGE_WAIT_NANOS, leftNanos);
             return;

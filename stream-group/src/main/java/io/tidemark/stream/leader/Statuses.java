@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.HeaderBlock;
 
 /** The header blocks of what a consumer's leader sends beside messages. */
 final class Statuses {
@@ -52,18 +53,11 @@ final class Statuses {
 
     /** The message's headers with the payload's size, for consumers that get headers only. */
     static Bytes withMessageSize(Bytes headers, int payloadBytes) {
-        return with(headers, "Nats-Msg-Size: " + payloadBytes);
+        return HeaderBlock.with(headers, "Nats-Msg-Size", Integer.toString(payloadBytes));
     }
 
     /** The message's headers with the id under which its client is pinned; empty where it isn't. */
     static Bytes withPinId(Bytes headers, String pinId) {
-        return with(headers, "Nats-Pin-Id: " + pinId);
-    }
-
-    private static Bytes with(Bytes headers, String header) {
-        Bytes line = Bytes.utf8(header + END + END);
-        return headers.isEmpty()
-                ? Bytes.utf8("NATS/1.0" + END).concat(line)
-                : headers.slice(0, headers.size() - END.length()).concat(line);
+        return HeaderBlock.with(headers, "Nats-Pin-Id", pinId);
     }
 }

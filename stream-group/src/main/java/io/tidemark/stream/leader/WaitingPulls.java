@@ -103,7 +103,7 @@ final class WaitingPulls {
         if (!spec.malformed().isEmpty()) {
             return Statuses.BAD_REQUEST + spec.malformed();
         }
-        if (spec.idleHeartbeatNanos() > 0 && spec.idleHeartbeatNanos() * 2 > spec.expiresNanos()) {
+        if (spec.idleHeartbeatNanos() > 0 && spec.idleHeartbeatNanos() > spec.expiresNanos() / 2) {
             return Statuses.BAD_REQUEST + Statuses.HEARTBEAT_TOO_LARGE;
         }
         if (spec.claim().priority() < 0 || spec.claim().priority() > 9) {

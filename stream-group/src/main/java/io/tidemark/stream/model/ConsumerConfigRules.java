@@ -49,6 +49,7 @@ public final class ConsumerConfigRules {
             ConsumerConfigRequest request, StreamConfig stream, ServerLimits limits, String generatedName) {
         ConsumerConfig filled = fill(request, stream, limits, generatedName);
         return name(request.chosenName())
+                .or(() -> RequestLimits.check(filled))
                 .or(() -> pedantic(request, stream))
                 .or(() -> replicas(filled, stream, limits))
                 .or(() -> redelivery(filled))
@@ -401,19 +402,21 @@ public final class ConsumerConfigRules {
     private static Optional<Rejected> filterList(List<String> list, Rejected invalid) {
         Set<String> seen = new HashSet<>();
         Set<String> repeated = list.stream().filter(each -> !seen.add(each)).collect(Collectors.toSet());
+        FilterTree<Subject> wildcards = SubjectFilter.tree(list.stream()
+                .filter(each -> Subject.isValid(each) && Subject.hasWildcard(each))
+                .map(Subject::new)
+                .toList());
         for (String filter : list) {
             if (!Subject.isValid(filter)) {
                 return Optional.of(invalid);
             }
-            if (repeated.contains(filter) || Subject.hasWildcard(filter) && coversAnother(new Subject(filter), list)) {
+            if (repeated.contains(filter)
+                    || wildcards.covers(
+                            new Subject(filter), other -> !other.text().equals(filter))) {
                 return Optional.of(JetStreamApiError.CONSUMER_OVERLAPPING_FILTERS.rejected());
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean coversAnother(Subject filter, List<String> list) {
-        return list.stream().anyMatch(other -> !other.equals(filter.text()) && filter.covers(new Subject(other)));
     }
 
     private static Optional<Rejected> start(ConsumerConfigRequest request, ConsumerConfig filled) {

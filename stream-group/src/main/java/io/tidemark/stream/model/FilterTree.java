@@ -1,16 +1,18 @@
 package io.tidemark.stream.model;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who wants which subject: finds those whose filters take one without asking all of them. Whoever takes every subject is
- * kept apart. One thread.
+ * kept apart. Nothing recurses: a subject may have thousands of tokens. One thread, or many that only read.
  */
 public final class FilterTree<T> {
     private final Set<T> all = new LinkedHashSet<>();
@@ -46,23 +48,26 @@ public final class FilterTree<T> {
         }
         filtered--;
         for (Subject subject : filter.subjects()) {
-            remove(root, subject.text(), owner);
+            remove(subject.text().split("\\.", -1), owner);
         }
     }
 
-    private static <T> void remove(Node<T> node, @Nullable String rest, T owner) {
-        if (rest == null) {
-            node.owners.remove(owner);
-            return;
-        }
-        int end = rest.indexOf('.');
-        String token = end < 0 ? rest : rest.substring(0, end);
-        Node<T> child = node.children.get(token);
-        if (child != null) {
-            remove(child, end < 0 ? null : rest.substring(end + 1), owner);
-            if (child.owners.isEmpty() && child.children.isEmpty()) {
-                node.children.remove(token);
+    private void remove(String[] tokens, T owner) {
+        List<Node<T>> path = new ArrayList<>(List.of(root));
+        for (String token : tokens) {
+            Node<T> child = path.get(path.size() - 1).children.get(token);
+            if (child == null) {
+                return;
             }
+            path.add(child);
+        }
+        path.get(tokens.length).owners.remove(owner);
+        for (int depth = tokens.length;
+                depth > 0
+                        && path.get(depth).owners.isEmpty()
+                        && path.get(depth).children.isEmpty();
+                depth--) {
+            path.get(depth - 1).children.remove(tokens[depth - 1]);
         }
     }
 
@@ -79,60 +84,74 @@ public final class FilterTree<T> {
     /** The holders of filters that take this literal subject, each once, without {@link #all()}. */
     public Set<T> filtered(String subject) {
         Set<T> found = new LinkedHashSet<>();
-        collect(root, subject, 0, found);
+        find(subject, Match.LITERAL, owner -> {
+            found.add(owner);
+            return false;
+        });
         return found;
     }
 
     /** Whether somebody that passes takes a literal subject that this one, which may hold wildcards, takes too. */
     public boolean overlaps(Subject subject, Predicate<? super T> whom) {
-        return all.stream().anyMatch(whom)
-                || overlaps(root, List.of(subject.text().split("\\.", -1)), whom);
+        return all.stream().anyMatch(whom) || find(subject.text(), Match.OVERLAPS, whom);
     }
 
-    private static <T> boolean overlaps(Node<T> node, List<String> tokens, Predicate<? super T> whom) {
-        if (tokens.isEmpty()) {
-            return node.owners.stream().anyMatch(whom);
+    /** Whether somebody that passes has one filter that takes all that this subject takes. */
+    public boolean covers(Subject subject, Predicate<? super T> whom) {
+        return all.stream().anyMatch(whom) || find(subject.text(), Match.COVERS, whom);
+    }
+
+    /** What a wildcard in the subject that is looked for means. */
+    private enum Match {
+        LITERAL,
+        OVERLAPS,
+        COVERS
+    }
+
+    /** Shows the owners of the filters that match until one passes. Goes down one level for each token. */
+    private boolean find(String subject, Match match, Predicate<? super T> whom) {
+        List<Node<T>> level = List.of(root);
+        for (int from = 0; from <= subject.length() && !level.isEmpty(); ) {
+            int dot = subject.indexOf('.', from);
+            String token = subject.substring(from, dot < 0 ? subject.length() : dot);
+            from += token.length() + 1;
+            boolean isRest = match != Match.LITERAL && token.equals(">");
+            boolean takesAny = match == Match.OVERLAPS && (isRest || token.equals("*"));
+            List<Node<T>> next = new ArrayList<>(2);
+            for (Node<T> node : level) {
+                Node<T> rest = node.children.get(">");
+                if (rest != null && rest.hasOwner(whom)) {
+                    return true;
+                }
+                if (takesAny) {
+                    next.addAll(node.children.values());
+                } else if (!isRest) {
+                    node.addChildren(token, next);
+                }
+            }
+            if (isRest) {
+                return isAnyBelow(next, whom);
+            }
+            level = next;
         }
-        Node<T> rest = node.children.get(">");
-        if (rest != null && rest.owners.stream().anyMatch(whom)) {
-            return true;
-        }
-        String token = tokens.get(0);
-        if (token.equals(">")) {
-            return node.children.values().stream().anyMatch(child -> isAnyBelow(child, whom));
-        }
-        List<String> others = tokens.subList(1, tokens.size());
-        Iterable<Node<T>> children = token.equals("*") ? node.children.values() : node.childrenOf(token);
-        for (Node<T> child : children) {
-            if (overlaps(child, others, whom)) {
+        for (Node<T> node : level) {
+            if (node.hasOwner(whom)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static <T> boolean isAnyBelow(Node<T> node, Predicate<? super T> whom) {
-        return node.owners.stream().anyMatch(whom)
-                || node.children.values().stream().anyMatch(child -> isAnyBelow(child, whom));
-    }
-
-    private static <T> void collect(Node<T> node, String subject, int from, Set<T> found) {
-        if (node.children.isEmpty()) {
-            return;
-        }
-        int end = subject.indexOf('.', from);
-        int tokenEnd = end < 0 ? subject.length() : end;
-        Node<T> rest = node.children.get(">");
-        if (rest != null) {
-            found.addAll(rest.owners);
-        }
-        for (Node<T> child : node.childrenOf(subject.substring(from, tokenEnd))) {
-            if (end < 0) {
-                found.addAll(child.owners);
-            } else {
-                collect(child, subject, end + 1, found);
+    private static <T> boolean isAnyBelow(List<Node<T>> tops, Predicate<? super T> whom) {
+        Deque<Node<T>> left = new ArrayDeque<>(tops);
+        while (!left.isEmpty()) {
+            Node<T> node = left.pop();
+            if (node.hasOwner(whom)) {
+                return true;
             }
+            node.children.values().forEach(left::push);
         }
+        return false;
     }
 
     /** A token of the filters. */
@@ -140,12 +159,24 @@ public final class FilterTree<T> {
         private final Map<String, Node<T>> children = new HashMap<>();
         private final Set<T> owners = new LinkedHashSet<>();
 
-        private Iterable<Node<T>> childrenOf(String token) {
+        private void addChildren(String token, List<Node<T>> into) {
             Node<T> named = children.get(token);
             Node<T> any = children.get("*");
-            return named == null
-                    ? any == null ? List.of() : List.of(any)
-                    : any == null ? List.of(named) : List.of(named, any);
+            if (named != null) {
+                into.add(named);
+            }
+            if (any != null && any != named) {
+                into.add(any);
+            }
+        }
+
+        private boolean hasOwner(Predicate<? super T> whom) {
+            for (T owner : owners) {
+                if (whom.test(owner)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

@@ -26,6 +26,13 @@ public final class HeaderBlock {
         return null;
     }
 
+    /** Whether it ends with an empty line. Nobody checks that of a client's block, and lines that are added cut another one short. */
+    public static boolean isTerminated(Bytes block) {
+        return block.slice(Math.max(0, block.size() - 2 * END.length()), block.size())
+                .utf8()
+                .equals(END + END);
+    }
+
     /** The block with one header more. */
     public static Bytes with(Bytes block, String name, String value) {
         return withLines(block, name + ": " + value + END);
@@ -34,7 +41,7 @@ public final class HeaderBlock {
     /** The block with more lines behind its own, each of which is ended by CRLF. */
     public static Bytes withLines(Bytes block, String lines) {
         BytesWriter writer = new BytesWriter(block.size() + lines.length() + 16);
-        if (block.isEmpty()) {
+        if (block.size() < END.length()) {
             writer.utf8(VERSION);
         } else {
             writer.bytes(block.slice(0, block.size() - END.length()));

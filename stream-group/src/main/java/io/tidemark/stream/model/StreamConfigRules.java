@@ -25,6 +25,7 @@ public final class StreamConfigRules {
     private static final int MAX_DESCRIPTION_SIZE = 4096;
     private static final int MAX_METADATA_SIZE = 131072;
     private static final int MAX_REPLICAS = 5;
+    private static final int FEW_SUBJECTS = 16;
     private static final long MIN_NANOS = 100_000_000L;
     private static final long DEFAULT_DUPLICATE_WINDOW_NANOS = 120_000_000_000L;
     private static final List<Subject> API_SUBJECTS =
@@ -90,9 +91,14 @@ public final class StreamConfigRules {
 
     /** True where some subject belongs to both. */
     public static boolean overlaps(List<String> subjects, List<String> others) {
-        return subjects.stream()
-                .map(Subject::new)
-                .anyMatch(subject -> others.stream().anyMatch(other -> subject.overlaps(new Subject(other))));
+        if (Math.min(subjects.size(), others.size()) <= FEW_SUBJECTS) {
+            return subjects.stream()
+                    .map(Subject::new)
+                    .anyMatch(subject -> others.stream().map(Subject::new).anyMatch(subject::overlaps));
+        }
+        FilterTree<Subject> tree =
+                SubjectFilter.tree(subjects.stream().map(Subject::new).toList());
+        return others.stream().anyMatch(other -> tree.overlaps(new Subject(other), any -> true));
     }
 
     /** Whether creating the second one where the first one is changes nothing: the server's own metadata doesn't count. */
@@ -105,6 +111,7 @@ public final class StreamConfigRules {
         StreamConfig raw = request.raw();
         StreamConfig filled = fill(raw, limits);
         return sizes(filled)
+                .or(() -> RequestLimits.check(filled))
                 .or(() -> replicas(raw))
                 .or(() -> pedanticLimits(request))
                 .or(() -> ages(request, filled, limits))
@@ -255,18 +262,21 @@ public final class StreamConfigRules {
     }
 
     private static Optional<Rejected> subjects(StreamConfig filled) {
-        List<String> subjects = filled.subjects();
-        for (int i = 0; i < subjects.size(); i++) {
-            Optional<Rejected> problem = subject(filled, subjects.get(i));
+        FilterTree<String> earlier = new FilterTree<>();
+        for (String text : filled.subjects()) {
+            Optional<Rejected> problem = subject(filled, text);
             if (problem.isPresent()) {
                 return problem;
             }
-            Subject subject = new Subject(subjects.get(i));
-            for (String earlier : subjects.subList(0, i)) {
-                if (subject.overlaps(new Subject(earlier))) {
-                    return refuseIf(true, "subject \"" + earlier + "\" overlaps with \"" + subject.text() + "\"");
-                }
+            Subject subject = new Subject(text);
+            if (earlier.overlaps(subject, any -> true)) {
+                String first = filled.subjects().stream()
+                        .filter(other -> subject.overlaps(new Subject(other)))
+                        .findFirst()
+                        .orElseThrow();
+                return refuseIf(true, "subject \"" + first + "\" overlaps with \"" + text + "\"");
             }
+            earlier.add(SubjectFilter.of(text), text);
         }
         return Optional.empty();
     }

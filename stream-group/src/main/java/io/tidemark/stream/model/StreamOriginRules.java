@@ -1,8 +1,12 @@
 package io.tidemark.stream.model;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -220,7 +224,7 @@ public final class StreamOriginRules {
      * @param find the account's stream of a name; null where there is none
      */
     public static Optional<Rejected> refuseCycle(StreamConfig config, Function<String, @Nullable StreamConfig> find) {
-        boolean isCycle = new Ways(config, find).leadBack(config);
+        boolean isCycle = new Ways(config, find).leadBack();
         return refuseIf(isCycle, JetStreamApiError.STREAM_INVALID_CONFIG.with("detected cycle"));
     }
 
@@ -236,19 +240,26 @@ public final class StreamOriginRules {
             this.find = find;
         }
 
-        private boolean leadBack(StreamConfig from) {
-            if (!underway.add(from.name())) {
-                return true;
-            }
-            StreamSource mirror = from.origins().mirror();
-            for (StreamSource source : mirror == null ? from.origins().sources() : List.of(mirror)) {
-                StreamConfig origin = origin(from, source);
-                if (origin != null && !done.contains(origin.name()) && leadBack(origin)) {
-                    return true;
+        /** Searches depth first, without recursion: a chain may be thousands of streams long. */
+        private boolean leadBack() {
+            Deque<Map.Entry<StreamConfig, Iterator<StreamSource>>> path = new ArrayDeque<>();
+            StreamConfig next = to;
+            do {
+                if (next != null && !done.contains(next.name())) {
+                    if (!underway.add(next.name())) {
+                        return true;
+                    }
+                    path.push(Map.entry(next, next.origins().all().iterator()));
                 }
-            }
-            underway.remove(from.name());
-            done.add(from.name());
+                Map.Entry<StreamConfig, Iterator<StreamSource>> last = path.element();
+                if (last.getValue().hasNext()) {
+                    next = origin(last.getKey(), last.getValue().next());
+                } else {
+                    next = null;
+                    underway.remove(last.getKey().name());
+                    done.add(path.pop().getKey().name());
+                }
+            } while (!path.isEmpty());
             return false;
         }
 

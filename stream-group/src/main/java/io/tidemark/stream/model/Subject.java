@@ -80,40 +80,34 @@ public record Subject(String text) {
 
     /** True where some literal subject is covered by both. */
     public boolean overlaps(Subject other) {
-        String[] mine = text.split("\\.", -1);
-        String[] theirs = other.text.split("\\.", -1);
-        for (int i = 0; ; i++) {
-            if (i == mine.length || i == theirs.length) {
-                return i == mine.length && i == theirs.length;
-            }
-            if (mine[i].equals(">") || theirs[i].equals(">")) {
-                return true;
-            }
-            if (!mine[i].equals("*") && !theirs[i].equals("*") && !mine[i].equals(theirs[i])) {
-                return false;
-            }
-        }
+        return compare(other, true);
     }
 
     /** True where every subject that {@code other} covers is covered by this one. */
     public boolean covers(Subject other) {
-        if (!hasWildcard(text)) {
-            return text.equals(other.text);
-        }
-        String[] mine = text.split("\\.", -1);
-        String[] theirs = other.text.split("\\.", -1);
-        for (int i = 0; i < mine.length; i++) {
-            if (mine[i].equals(">")) {
-                return i < theirs.length;
+        return hasWildcard(text) ? compare(other, false) : text.equals(other.text);
+    }
+
+    /** @param isMutual whether the other one's wildcards take this one's tokens, too */
+    private boolean compare(Subject other, boolean isMutual) {
+        int mine = 0;
+        int theirs = 0;
+        while (mine <= text.length() && theirs <= other.text.length()) {
+            int mySize = tokenEnd(text, mine) - mine;
+            int theirSize = tokenEnd(other.text, theirs) - theirs;
+            char myWildcard = mySize == 1 ? text.charAt(mine) : ' ';
+            char theirWildcard = theirSize == 1 ? other.text.charAt(theirs) : ' ';
+            if (myWildcard == '>' || theirWildcard == '>') {
+                return myWildcard == '>' || isMutual;
             }
-            if (i == theirs.length || theirs[i].equals(">")) {
+            boolean isAny = myWildcard == '*' || (isMutual && theirWildcard == '*');
+            if (!isAny && (mySize != theirSize || !text.regionMatches(mine, other.text, theirs, mySize))) {
                 return false;
             }
-            if (!mine[i].equals("*") && !mine[i].equals(theirs[i])) {
-                return false;
-            }
+            mine += mySize + 1;
+            theirs += theirSize + 1;
         }
-        return mine.length == theirs.length;
+        return mine > text.length() && theirs > other.text.length();
     }
 
     private static int tokenEnd(String text, int from) {

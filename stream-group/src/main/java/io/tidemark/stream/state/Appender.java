@@ -157,6 +157,12 @@ final class Appender {
      */
     @Nullable
     Rejected appendDeadLetters() {
+        MessageBlock.Walk letter = frame.walk();
+        while (content.follows(Rules.FORMAT_7) && letter.next()) {
+            if (judge.judgeSize(letter) instanceof Exceptional.NotStored refused) {
+                return refused.reason();
+            }
+        }
         return appendWhole(walk -> PublishHeaders.NONE);
     }
 
@@ -236,20 +242,11 @@ final class Appender {
         Touched subject = near;
         if (subject == null || !nearSubject.equals(walk.subjectBytes())) {
             nearSubject = walk.subjectBytes();
-            isNearMine = isMine(nearSubject.utf8());
+            isNearMine = content.takes(nearSubject.utf8());
             subject = overlay.touch(form.subject(walk));
             near = form.isMapped() ? null : subject; // a mapping may differ from message to message
         }
         return subject;
-    }
-
-    private boolean isMine(String subject) {
-        for (String mine : config.subjects()) {
-            if (new Subject(mine).matches(subject)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void take(MessageBlock.Walk walk, Touched subject) {

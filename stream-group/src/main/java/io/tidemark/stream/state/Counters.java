@@ -14,8 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Subjects that count: the last message of each holds its sum, as {@code {"val":"12"}}. Whole numbers of any size. */
+/** Subjects that count: the last message of each holds its sum, as {@code {"val":"12"}}. Whole numbers of up to
+ * {@link #MAX_DIGITS} digits: the time to read one grows with the square of its length. */
 final class Counters {
+    private static final int MAX_DIGITS = 1000;
     private static final Pattern PAYLOAD = Pattern.compile("\\{\\s*\"val\"\\s*:\\s*\"(-?\\d+)\"\\s*}");
     private static final Pattern INCREMENT = Pattern.compile("[+-]?\\d+");
 
@@ -28,15 +30,19 @@ final class Counters {
     private Counters() {}
 
     /** Null where the text is no whole number. */
-    static @Nullable BigInteger increment(String text) {
-        return INCREMENT.matcher(text).matches() ? new BigInteger(text) : null;
+    static @Nullable BigInteger increment(StreamContent content, String text) {
+        return isShort(content, text, MAX_DIGITS) && INCREMENT.matcher(text).matches() ? new BigInteger(text) : null;
+    }
+
+    private static boolean isShort(StreamContent content, String number, int digits) {
+        return number.length() <= digits + 1 || !content.follows(Rules.FORMAT_7);
     }
 
     /** The subject's value; null where its last message doesn't hold one. */
     static @Nullable BigInteger value(StreamContent content, Reads reads, Touched subject) {
         if (subject.counter == null) {
             StoredMessage last = subject.lastWritten == 0 ? null : content.blocks.find(reads, subject.lastWritten);
-            subject.counter = last == null ? BigInteger.ZERO : sum(last.payload());
+            subject.counter = last == null ? BigInteger.ZERO : sum(content, last.payload());
             String sources = last == null ? null : HeaderBlock.value(last.headers(), CounterSources.HEADER);
             subject.counterSources = sources == null ? "" : sources;
         }
@@ -48,9 +54,9 @@ final class Counters {
     }
 
     /** Null where the payload holds none. */
-    static @Nullable BigInteger sum(Bytes payload) {
+    static @Nullable BigInteger sum(StreamContent content, Bytes payload) {
         Matcher sum = PAYLOAD.matcher(payload.utf8());
-        return sum.matches() ? new BigInteger(sum.group(1)) : null;
+        return sum.matches() && isShort(content, sum.group(1), 2 * MAX_DIGITS) ? new BigInteger(sum.group(1)) : null;
     }
 
     /** Whether the stream counts, and its messages carry their {@link CounterSources}. */

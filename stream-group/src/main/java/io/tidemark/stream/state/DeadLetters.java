@@ -184,6 +184,12 @@ public final class DeadLetters {
         }
     }
 
+    static long waitingBytes(Reads reads, int stream) {
+        return targets(reads, stream).stream()
+                .mapToLong(target -> waiting(reads, stream, target).bytes)
+                .sum();
+    }
+
     /** The names of the streams for which something waits. */
     public static List<String> targets(Reads reads, int stream) {
         List<String> targets = new ArrayList<>();

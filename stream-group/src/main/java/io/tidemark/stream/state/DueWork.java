@@ -15,6 +15,7 @@ final class DueWork {
     /** What schedules publish in one command is held in memory: beyond this the others wait for the next one. */
     private static final int MAX_PRODUCED_BYTES = 4 << 20;
 
+    private static final long ROOM_WAIT_NANOS = 1_000_000_000L;
     private static final long RESTORE_WAIT_NANOS = 1_000_000_000L;
 
     /** How long a schedule waits if the leader doesn't know its time zone. Another leader may. */
@@ -35,8 +36,8 @@ final class DueWork {
         this.effects = effects;
     }
 
-    /** Works off up to {@code limit} rows. */
-    void run(int limit) {
+    /** Works off up to {@code limit} rows. A schedule whose message doesn't fit into {@code roomBytes} waits. */
+    void run(int limit, long roomBytes) {
         if (content.follows(Rules.FORMAT_6) && content.config.isBeingRestored()) {
             // Markers and scheduled messages would take the sequences of messages that are still to come.
             effects.add(new StreamEffect.DueAt(content.stream, position.timeNanos() + RESTORE_WAIT_NANOS));
@@ -51,7 +52,7 @@ final class DueWork {
             content.due.take(batch, row);
             switch (row.kind()) {
                 case EXPIRE -> expired.add(row.sequence());
-                case PUBLISH -> publish(row, produced);
+                case PUBLISH -> publish(row, produced, roomBytes);
             }
         }
         withoutZone.forEach(row -> content.due.add(batch, row.atNanos(), row.sequence(), row.kind()));
@@ -73,11 +74,17 @@ final class DueWork {
         }
     }
 
-    private void publish(DueTable.Row row, MessageBlock.Builder into) {
+    private void publish(DueTable.Row row, MessageBlock.Builder into, long roomBytes) {
         long sequence = row.sequence();
         StoredMessage schedule = content.blocks.find(batch, sequence);
         if (schedule != null && !content.doomed(batch).includes(schedule) && !awaitsZone(row, schedule)) {
-            long next = Schedules.fire(content, batch, position.timeNanos(), schedule, into);
+            MessageBlock.Builder one = new MessageBlock.Builder(0);
+            long next = Schedules.fire(content, batch, position.timeNanos(), schedule, one);
+            if (one.count() > 0 && (long) into.size() + one.size() > roomBytes) {
+                next = position.timeNanos() + ROOM_WAIT_NANOS;
+            } else if (one.count() > 0) {
+                into.addRecord(one.build().walkTo(0).record());
+            }
             if (next > 0) {
                 content.due.add(batch, next, sequence, DueTable.Kind.PUBLISH);
             }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Judge {
     private static final int MAX_HEADER_BYTES = 65_535;
 
+    /** For all messages of one command whose expectations have wildcards. */
+    static final int MAX_SEARCHED_SUBJECTS = 50_000;
+
     private final StreamContent content;
     private final StreamConfig config;
     private final Position position;
@@ -78,6 +81,9 @@ final class Judge {
     @Nullable
     Exceptional judge(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         int index = walk.index();
+        if (headers.schedule != null && content.follows(Rules.FORMAT_7) && !HeaderBlock.isTerminated(walk.headers())) {
+            return refused(index, JetStreamApiError.SCHEDULE_PATTERN_INVALID);
+        }
         if (config.features().allowCounter() || headers.counter != null) {
             Rejected refusal = judgeCounter(walk, subject, headers);
             if (refusal != null) {
@@ -113,10 +119,10 @@ final class Judge {
         if (headers.counter == null) {
             return refused(walk.index(), JetStreamApiError.COUNTER_INCREMENT_MISSING);
         }
-        if (Counters.increment(headers.counter) == null) {
+        if (Counters.increment(content, headers.counter) == null) {
             return refused(walk.index(), JetStreamApiError.COUNTER_INCREMENT_INVALID);
         }
-        if (Counters.sum(walk.payload()) == null || Counters.value(content, reads, subject) == null) {
+        if (Counters.sum(content, walk.payload()) == null || Counters.value(content, reads, subject) == null) {
             return refused(walk.index(), JetStreamApiError.COUNTER_BROKEN);
         }
         return walk.headerSize() + subject.counterSources.length() > MAX_HEADER_BYTES
@@ -206,7 +212,7 @@ final class Judge {
                 || headers.expectedLastSequence != null
                 || headers.expectedLastSubjectSequence != null
                 || headers.expectedLastSubjectSequenceSubject != null;
-        if (hasOthers || Counters.increment(headers.counter) == null) {
+        if (hasOthers || Counters.increment(content, headers.counter) == null) {
             return JetStreamApiError.COUNTER_INCREMENT_INVALID.rejected();
         }
         return Counters.value(content, reads, subject) == null ? JetStreamApiError.COUNTER_BROKEN.rejected() : null;
@@ -224,6 +230,12 @@ final class Judge {
         }
         if (headers.expectedLastSubjectSequence != null) {
             long actual = expectedSubjectsLast(subject, headers.expectedLastSubjectSequenceSubject);
+            if (actual < 0) {
+                return JetStreamApiError.STORE_FAILED.with(
+                        "Nats-Expected-Last-Subject-Sequence-Subject needs a search of more than "
+                                + MAX_SEARCHED_SUBJECTS
+                                + " subjects, with the messages that came with this one: name more tokens before the first wildcard");
+            }
             if (!isSequence(headers.expectedLastSubjectSequence, actual)) {
                 return JetStreamApiError.WRONG_LAST_SEQUENCE.with(Long.toString(actual));
             }
@@ -283,6 +295,7 @@ final class Judge {
                 : JetStreamApiError.ROLLUP_FAILED.with("rollup value invalid: \"" + rollup + "\"");
     }
 
+    /** Negative if the search would take too long. */
     private long expectedSubjectsLast(Touched own, @Nullable String other) {
         if (other == null) {
             return own.lastSequence();
@@ -291,9 +304,19 @@ final class Judge {
             return 0;
         }
         SubjectFilter filter = SubjectFilter.of(List.of(other));
-        StreamReader reader = new StreamReader(reads, content.stream);
-        long last = (content.mayHoldDoomed() ? reader.hidingDoomed() : reader)
-                .lastSequence(filter, content.totals.lastSequence);
+        StreamReader stored = new StreamReader(reads, content.stream);
+        StreamReader reader = content.mayHoldDoomed() ? stored.hidingDoomed() : stored;
+        if (filter.hasWildcard() && content.subjectsToSearch < 0) {
+            return -1;
+        }
+        reader.subjectsToSearch = content.subjectsToSearch;
+        long last = reader.lastSequence(filter, content.totals.lastSequence);
+        if (filter.hasWildcard()) {
+            content.subjectsToSearch = reader.subjectsToSearch - 1;
+            if (reader.subjectsToSearch < 0) {
+                return -1;
+            }
+        }
         for (Touched subject : overlay.touched()) {
             if (subject.isAdded() && filter.matches(subject.subject.utf8())) {
                 last = Math.max(last, subject.lastSequence());

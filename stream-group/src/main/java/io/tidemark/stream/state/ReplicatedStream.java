@@ -116,8 +116,9 @@ final class ReplicatedStream {
         StreamCommand command = entry.command();
         content.rules = entry.rules();
         content.zones = new EntryZones(entry.zones(), entry.rules());
+        content.subjectsToSearch = content.follows(Rules.FORMAT_7) ? Judge.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
         Stop stopped = stop;
-        if (stopped != null && !stopped.isEndedBy(command)) {
+        if (stopped != null && !stopped.isEndedBy(command) && !stopped.isOfAMendedDefect(content)) {
             return refuse(position, command, stopped.rejected(), batch);
         }
         if (stopped != null) {
@@ -468,7 +469,8 @@ final class ReplicatedStream {
             expire(position, expireAtNanos, limit, batch, effects);
         }
         new Unfinished(content, position, batch, effects).proceed(limit);
-        new DueWork(content, position, batch, effects).run(limit);
+        new DueWork(content, position, batch, effects)
+                .run(limit, content.follows(Rules.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
         new Cut(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, limit);
         new IndexSweep(content, batch, effects).proceed(limit);

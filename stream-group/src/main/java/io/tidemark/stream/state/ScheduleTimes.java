@@ -1,5 +1,7 @@
 package io.tidemark.stream.state;
 
+import io.tidemark.stream.command.Rules;
+import io.tidemark.stream.model.Durations;
 import io.tidemark.stream.model.GoDuration;
 import io.tidemark.stream.model.Text;
 import io.tidemark.stream.model.ZoneOffsets;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScheduleTimes {
     private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long LAST_SECOND = Long.MAX_VALUE / SECOND_NANOS - 1;
     private static final int MAX_YEARS = 5;
     private static final long MATCHES = Long.MIN_VALUE;
     private static final Map<String, String> NAMED = Map.of(
@@ -54,9 +57,9 @@ final class ScheduleTimes {
     private record Field(BitSet allowed, boolean isAny) {}
 
     /** Null where the pattern means nothing, or nothing with a zone. */
-    static @Nullable ScheduleTimes parse(String pattern, @Nullable ZoneOffsets given) {
+    static @Nullable ScheduleTimes parse(String pattern, @Nullable ZoneOffsets given, Rules rules) {
         if (pattern.startsWith("@at ") || pattern.startsWith("@every ")) {
-            return given == null ? parseSimple(pattern) : null;
+            return given == null ? parseSimple(pattern, rules.isAtLeast(Rules.FORMAT_7)) : null;
         }
         ZoneOffsets zone = given == null ? ZoneOffsets.UTC : given;
         String[] texts = Text.strip(NAMED.getOrDefault(pattern, pattern)).split("\\s+");
@@ -75,17 +78,23 @@ final class ScheduleTimes {
         return new ScheduleTimes(0, 0, fields, zone);
     }
 
-    private static @Nullable ScheduleTimes parseSimple(String pattern) {
+    /** @param isBounded false for entries of earlier formats: their times overflow, and one at the epoch makes apply throw */
+    private static @Nullable ScheduleTimes parseSimple(String pattern, boolean isBounded) {
         String value = Text.strip(pattern.substring(pattern.indexOf(' ') + 1));
         if (pattern.startsWith("@every")) {
             OptionalLong every = GoDuration.parse(value);
             return every.isPresent() && every.getAsLong() >= SECOND_NANOS
-                    ? new ScheduleTimes(0, every.getAsLong(), List.of(), ZoneOffsets.UTC)
+                    ? new ScheduleTimes(
+                            0,
+                            isBounded ? Durations.bounded(every.getAsLong()) : every.getAsLong(),
+                            List.of(),
+                            ZoneOffsets.UTC)
                     : null;
         }
         try {
             Instant at = OffsetDateTime.parse(value).toInstant();
-            return new ScheduleTimes(at.getEpochSecond() * SECOND_NANOS + at.getNano(), 0, List.of(), ZoneOffsets.UTC);
+            long second = isBounded ? Math.max(1, Math.min(at.getEpochSecond(), LAST_SECOND)) : at.getEpochSecond();
+            return new ScheduleTimes(second * SECOND_NANOS + at.getNano(), 0, List.of(), ZoneOffsets.UTC);
         } catch (DateTimeException e) {
             return null;
         }

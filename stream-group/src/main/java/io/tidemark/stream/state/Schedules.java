@@ -2,6 +2,7 @@ package io.tidemark.stream.state;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.MessageBlock;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Schedules {
     private static final String PURGE = "purge";
+    private static final int MAX_PATTERN_LENGTH = 1024;
 
     private Schedules() {}
 
@@ -56,7 +58,9 @@ final class Schedules {
                 && content.zones.known(headers.scheduleTimeZone, nowNanos).isEmpty()) {
             return JetStreamApiError.SCHEDULE_TIME_ZONE_INVALID.rejected();
         }
-        ScheduleTimes times = times(content, headers, nowNanos);
+        boolean isTooLong = content.follows(Rules.FORMAT_7)
+                && String.valueOf(headers.schedule).length() > MAX_PATTERN_LENGTH;
+        ScheduleTimes times = isTooLong ? null : times(content, headers, nowNanos);
         if (times == null || times.next(nowNanos) == 0) {
             return JetStreamApiError.SCHEDULE_PATTERN_INVALID.rejected();
         }
@@ -69,11 +73,11 @@ final class Schedules {
             }
         }
         String target = headers.scheduleTarget;
-        if (target == null || target.equals(subject) || !isOwn(config, target)) {
+        if (target == null || target.equals(subject) || !isOwn(content, target)) {
             return JetStreamApiError.SCHEDULE_TARGET_INVALID.rejected();
         }
         String source = headers.scheduleSource;
-        if (source != null && (source.equals(target) || source.equals(subject) || !isOwn(config, source))) {
+        if (source != null && (source.equals(target) || source.equals(subject) || !isOwn(content, source))) {
             return JetStreamApiError.SCHEDULE_SOURCE_INVALID.rejected();
         }
         boolean isRolledUp = (headers.scheduleRollup == null || headers.scheduleRollup.equals("sub"))
@@ -81,9 +85,8 @@ final class Schedules {
         return isRolledUp ? null : JetStreamApiError.SCHEDULE_ROLLUP_INVALID.rejected();
     }
 
-    private static boolean isOwn(StreamConfig config, String subject) {
-        return Subject.isLiteral(subject)
-                && config.subjects().stream().anyMatch(own -> new Subject(own).matches(subject));
+    private static boolean isOwn(StreamContent content, String subject) {
+        return Subject.isLiteral(subject) && content.takes(subject);
     }
 
     private static @Nullable ScheduleTimes times(StreamContent content, PublishHeaders headers, long nowNanos) {
@@ -92,10 +95,10 @@ final class Schedules {
             return null;
         }
         return headers.scheduleTimeZone == null
-                ? ScheduleTimes.parse(pattern, null)
+                ? ScheduleTimes.parse(pattern, null, content.rules)
                 : content.zones
                         .known(headers.scheduleTimeZone, nowNanos)
-                        .map(zone -> ScheduleTimes.parse(pattern, zone))
+                        .map(zone -> ScheduleTimes.parse(pattern, zone, content.rules))
                         .orElse(null);
     }
 
@@ -115,7 +118,7 @@ final class Schedules {
         PublishHeaders headers = PublishHeaders.scan(schedule.headers());
         ScheduleTimes times = times(content, headers, nowNanos);
         String target = headers.scheduleTarget;
-        if (times == null || target == null) {
+        if (times == null || target == null || (content.follows(Rules.FORMAT_7) && !Subject.isLiteral(target))) {
             return 0;
         }
         StoredMessage source = source(content, reads, headers);

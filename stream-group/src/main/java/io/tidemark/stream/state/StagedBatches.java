@@ -91,6 +91,10 @@ final class StagedBatches {
         }
     }
 
+    long bytes() {
+        return open.values().stream().mapToLong(Batch::bytes).sum();
+    }
+
     static boolean isAny(Reads reads, int stream) {
         Bytes prefix = StreamTables.prefix(stream);
         try (Cursor cursor = reads.scan(STAGED, prefix, prefix.prefixEnd())) {

@@ -53,6 +53,13 @@ record Stop(long index, long metaRevision, String why) {
         return command instanceof Configure configure && configure.metaRevision() > metaRevision;
     }
 
+    /** Up to format 6, a schedule for the epoch made apply throw. That says nothing about what the stream holds. */
+    boolean isOfAMendedDefect(StreamContent content) {
+        return content.follows(Rules.FORMAT_7)
+                && content.config.features().allowSchedules()
+                && why.contains("IndexOutOfBoundsException");
+    }
+
     Rejected rejected() {
         return JetStreamApiError.STORE_FAILED.with("stream has stopped: entry " + index
                 + " of its log can't be applied (" + why + "); edit the stream to leave it out");

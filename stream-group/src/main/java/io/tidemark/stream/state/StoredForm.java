@@ -63,10 +63,10 @@ final class StoredForm {
             return null;
         }
         BigInteger before = Objects.requireNonNull(Counters.value(content, reads, subject));
-        BigInteger increment = Objects.requireNonNull(Counters.increment(headers.counter));
+        BigInteger increment = Objects.requireNonNull(Counters.increment(content, headers.counter));
         if (headers.streamSource != null && Counters.keepsSources(content)) {
             OriginMark origin = OriginMark.parse(headers.streamSource).orElseThrow();
-            BigInteger sum = Objects.requireNonNull(Counters.sum(walk.payload()));
+            BigInteger sum = Objects.requireNonNull(Counters.sum(content, walk.payload()));
             increment = Counters.contribute(content, reads, subject, origin, sum, increment);
             headers.counter = increment.toString();
         }

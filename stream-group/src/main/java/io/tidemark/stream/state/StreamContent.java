@@ -6,6 +6,8 @@ import io.tidemark.storage.Reads;
 import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.model.SubjectMapper;
 import io.tidemark.stream.model.SubjectTransform;
 import java.util.Objects;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of one stream that its commands work on. Owned by the apply thread. */
 final class StreamContent {
+    private static final Subject ANY = new Subject(">");
+
     final int stream;
     final Totals totals;
     final BlockLog blocks;
@@ -35,12 +39,17 @@ final class StreamContent {
 
     EntryZones zones = EntryZones.NONE;
 
+    /** How many more subjects the command may walk for publishers' expectations. */
+    long subjectsToSearch;
+
     StreamConfig config;
     /** No message before it is left that {@code max_age} may remove. */
     long agedFrom = 1;
 
     private @Nullable SubjectTransform mappedFor;
     private @Nullable SubjectMapper mapper;
+    private @Nullable StreamConfig takenFor;
+    private @Nullable SubjectFilter taken;
 
     StreamContent(int stream, int maxRemoved, StreamConfig config, Totals totals) {
         this.stream = stream;
@@ -93,6 +102,18 @@ final class StreamContent {
         batches.open(reads);
         Bytes aged = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.AGED_ROW));
         agedFrom = aged == null ? 1 : new BytesReader(aged).i64();
+    }
+
+    /** Whether the config names this subject. */
+    @SuppressWarnings("ReferenceEquality") // Comparing thousands of subjects for each message would take too long.
+    boolean takes(String subject) {
+        SubjectFilter filter = taken;
+        if (filter == null || takenFor != config) {
+            filter = SubjectFilter.of(config.subjects());
+            taken = filter;
+            takenFor = config;
+        }
+        return !config.subjects().isEmpty() && (filter.isAll() ? ANY.matches(subject) : filter.matches(subject));
     }
 
     /** What changes the subjects of published messages; null where nothing does. */

@@ -36,6 +36,9 @@ public final class StreamReader {
     private @Nullable BlockLog blocks;
     private @Nullable Doomed doomed;
 
+    /** How many more subjects {@link #lastSequence} may walk. Once that is negative, its result doesn't hold. */
+    long subjectsToSearch = Long.MAX_VALUE;
+
     /** What a reader makes of messages that are about to be removed. */
     private enum Sight {
         /** Finds them; {@link #doomed} tells which a consumer must not get. */
@@ -93,6 +96,18 @@ public final class StreamReader {
     /** The size of the stream's messages, as {@link #state} says. */
     public long bytes() {
         return totals().bytes;
+    }
+
+    /** The size of the messages of atomic batches that aren't committed yet. */
+    public long stagedBytes() {
+        StagedBatches batches = new StagedBatches(stream);
+        batches.open(reads);
+        return batches.bytes();
+    }
+
+    /** The size of the dead letters that wait for other streams. */
+    public long deadLetterBytes() {
+        return DeadLetters.waitingBytes(reads, stream);
     }
 
     /** The highest meta revision that a configuration command carried; apply refuses older ones. */
@@ -339,12 +354,14 @@ public final class StreamReader {
     private long lastBySubjects(SubjectFilter filter, Totals totals, long upToSequence) {
         long last = 0;
         try (SubjectMatches matches = subjects(filter)) {
+            matches.endAfter(subjectsToSearch);
             while (matches.next()) {
                 long own = lastOf(totals, matches, upToSequence);
                 if (own > last) {
                     last = Math.max(last, visible(matches, own));
                 }
             }
+            subjectsToSearch = matches.visitsLeft();
         }
         return last;
     }

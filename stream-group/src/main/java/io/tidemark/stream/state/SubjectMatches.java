@@ -90,6 +90,10 @@ final class SubjectMatches implements AutoCloseable {
         visitsLeft = visits;
     }
 
+    long visitsLeft() {
+        return visitsLeft;
+    }
+
     /** Whether {@link #endAfter} has ended it: {@link #subject} is the first one that wasn't looked at. */
     boolean hasEndedEarly() {
         return visitsLeft < 0;

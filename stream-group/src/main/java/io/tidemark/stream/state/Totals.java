@@ -184,20 +184,18 @@ final class Totals {
     /** True where whatever the stream holds passes the filter. */
     boolean isEverything(SubjectFilter filter, StreamConfig config) {
         boolean holdsItsOwn = !holdsOthers && config.features().transform() == null;
-        return filter.isAll() || holdsItsOwn && covers(filter.subjects(), config.subjects());
+        return filter.isAll() || holdsItsOwn && covers(filter, config.subjects());
     }
 
     /** Notes that the stream's subjects change, or what they become. */
     void renamed(StreamConfig before, StreamConfig after) {
         holdsOthers |= before.features().transform() != null
-                || !covers(after.subjects().stream().map(Subject::new).toList(), before.subjects());
+                || after.subjects().isEmpty()
+                || !covers(SubjectFilter.of(after.subjects()), before.subjects());
     }
 
-    private static boolean covers(List<Subject> subjects, List<String> others) {
-        return !others.isEmpty()
-                && others.stream()
-                        .map(Subject::new)
-                        .allMatch(other -> subjects.stream().anyMatch(subject -> subject.covers(other)));
+    private static boolean covers(SubjectFilter filter, List<String> others) {
+        return !others.isEmpty() && others.stream().map(Subject::new).allMatch(filter::covers);
     }
 
     /** Builds up to format 5 merged small blocks around a large one, so that the new block enclosed it. */

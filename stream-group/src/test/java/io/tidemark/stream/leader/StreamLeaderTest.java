@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StreamLeaderTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
@@ -341,9 +343,10 @@ final class StreamLeaderTest {
         assertThat(aging.stored()).isEmpty();
     }
 
-    @Test
-    void ackSamplingSaysHowLongItTook() {
-        stream.consumer(pull("c").sampled("100%").build());
+    @ParameterizedTest
+    @ValueSource(strings = {"100%", "4294967296", "18446744073709551615"})
+    void ackSamplingSaysHowLongItTook(String frequency) {
+        stream.consumer(pull("c").sampled(frequency).build());
         stream.publish("s.a");
         stream.pull("c", "inbox", 1);
         stream.pass(3 * SECOND);
@@ -352,6 +355,17 @@ final class StreamLeaderTest {
         stream.settle();
 
         assertThat(stream.advisories).containsExactly("acked 1 after " + 3 * SECOND);
+    }
+
+    @Test
+    void theLongestDurationsDontEndAtOnce() {
+        stream.consumer(pull("c").inactiveAfter(Long.MAX_VALUE).build());
+        stream.pull("c", "inbox", expiring(1, Long.MAX_VALUE, false));
+
+        stream.pass(8 * SECOND);
+
+        assertThat(stream.taken()).isEmpty();
+        assertThat(stream.inactive).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,7 +50,23 @@ final class FilterTreeTest {
             assertThat(tree.overlaps(wanted, each -> each != except))
                     .as(wanted + " " + naive)
                     .isEqualTo(overlaps);
+            boolean covers = naive.values().stream().anyMatch(filter -> filter.covers(wanted));
+            assertThat(tree.covers(wanted, any -> true))
+                    .as(wanted + " " + naive)
+                    .isEqualTo(covers);
         }
+    }
+
+    @Test
+    void takesSubjectsOfAnyDepth() {
+        String deep = "a.".repeat(30_000) + "b";
+        FilterTree<Integer> tree = new FilterTree<>();
+        tree.add(SubjectFilter.of(deep), 1);
+
+        assertThat(tree.filtered(deep)).containsExactly(1);
+        assertThat(tree.overlaps(new Subject("a.>"), any -> true)).isTrue();
+        tree.remove(SubjectFilter.of(deep), 1);
+        assertThat(tree.filtered(deep)).isEmpty();
     }
 
     private static boolean overlaps(SubjectFilter filter, Subject wanted) {

@@ -3,6 +3,7 @@ package io.tidemark.stream.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.model.ZoneOffsets;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -42,7 +43,7 @@ final class ScheduleTimesTest {
         """)
     void isDueNext(String pattern, @Nullable String zone, String after, String expected) {
         ScheduleTimes times = Objects.requireNonNull(
-                ScheduleTimes.parse(pattern, zone == null ? null : JvmZones.find(zone, nanos(after))));
+                ScheduleTimes.parse(pattern, zone == null ? null : JvmZones.find(zone, nanos(after)), Rules.CURRENT));
 
         assertThat(times.next(nanos(after))).isEqualTo(nanos(expected));
     }
@@ -67,7 +68,7 @@ final class ScheduleTimesTest {
                 "1,,2 * * * * *"
             })
     void meansNothing(String pattern) {
-        assertThat(ScheduleTimes.parse(pattern, null)).isNull();
+        assertThat(ScheduleTimes.parse(pattern, null, Rules.CURRENT)).isNull();
     }
 
     /** Builds of format 6 compute with {@link ZonedDateTime}, and apply the same entries. */
