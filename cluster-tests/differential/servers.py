@@ -50,7 +50,12 @@ def stop(processes):
     for process in processes:
         process.terminate()
     for process in processes:
-        process.wait(STOP_SECONDS)
+        try:
+            process.wait(STOP_SECONDS)
+        except subprocess.TimeoutExpired as late:
+            for left in processes:
+                left.kill()
+            raise TimeoutError(f"process {process.pid} didn't stop") from late
 
 
 @contextlib.contextmanager

@@ -89,7 +89,7 @@ class Connection:
             reply = args[2] if len(args) == 3 + numbers else None
             total = int(args[-1])
             header = int(args[-2]) if verb == "HMSG" else 0
-            data = self._take(total + 2, deadline)[:-2]
+            data = self._take(total + 2, max(deadline, time.monotonic() + 30))[:-2]  # its line is gone from the buffer
             message = Message(args[0], int(args[1]), reply, data[:header], data[header:])
             self.arrived.setdefault(message.sid, []).append(message)
         elif verb == "PING":
