@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * anything goes wrong, nothing new is sent until all asked have answered; then it begins again at the first unanswered
  * one. A frame past its deadline goes on as an empty one under its number: whichever is applied first decides. A proposer
  * that the stream has forgotten is given up with all that was sent under it, and so is one that gets no answer for long.
- * Owned by the event loop.
+ *
+ * <p>Publishers get the outcomes in the order of the frames, although a new leader may answer a later frame first. Owned by
+ * the event loop.
  */
 final class FrameSender {
     static final int WINDOW = 64;
@@ -144,7 +147,7 @@ final class FrameSender {
     /** {@code response} is null where there was none. */
     private void answered(OutgoingFrame frame, ProposerId as, @Nullable StreamResponse response) {
         outstanding--;
-        if (as.equals(proposer) && !frame.answered) {
+        if (as.equals(proposer) && !frame.answered && frame.outcome == null) {
             if (response instanceof StreamResponse.Replied replied) {
                 replied(frame, replied.reply());
             } else if (response instanceof StreamResponse.Refused refused) {
@@ -201,9 +204,21 @@ final class FrameSender {
     private void done(OutgoingFrame frame, FrameOutcome outcome) {
         backoffNanos = FIRST_BACKOFF_NANOS;
         progressAtNanos = tasks.nanoTime();
-        remove(frame);
-        frame.answer.applied(outcome);
+        frame.outcome = outcome;
+        while (!sent.isEmpty() && sent.getFirst().outcome != null) {
+            finish(sent.getFirst(), FrameAnswer::unknown);
+        }
         onProgress.run();
+    }
+
+    /** Gives the frame's publishers its outcome, or calls {@code withoutOutcome} if it has none. */
+    private void finish(OutgoingFrame frame, Consumer<FrameAnswer> withoutOutcome) {
+        remove(frame);
+        if (frame.outcome != null) {
+            frame.answer.applied(frame.outcome);
+        } else {
+            withoutOutcome.accept(frame.answer);
+        }
     }
 
     private void remove(OutgoingFrame frame) {
@@ -222,6 +237,9 @@ final class FrameSender {
             giveUpSent();
         }
         for (OutgoingFrame frame : sent) {
+            if (frame.outcome != null) {
+                continue;
+            }
             if (isLate(frame, now)) {
                 frame.operation = new Nothing(JetStreamApiError.SYSTEM_UNAVAILABLE.rejected());
             }
@@ -244,8 +262,7 @@ final class FrameSender {
     /** What was sent has an unknown outcome and is never sent under another proposer; what wasn't goes under a new one. */
     private void giveUpSent() {
         for (OutgoingFrame frame : List.copyOf(sent)) {
-            remove(frame);
-            frame.answer.unknown();
+            finish(frame, FrameAnswer::unknown);
         }
         retrying = false;
         newProposer();
@@ -256,8 +273,7 @@ final class FrameSender {
         List<OutgoingFrame> all = new ArrayList<>(sent);
         all.addAll(waiting);
         for (OutgoingFrame frame : all) {
-            remove(frame);
-            frame.answer.streamGone();
+            finish(frame, FrameAnswer::streamGone);
         }
         retrying = false;
         newProposer();

@@ -1,6 +1,8 @@
 package io.tidemark.gateway.publish;
 
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import org.jspecify.annotations.Nullable;
 
 /** A frame from when it is sealed until it is answered. Owned by the event loop. */
 final class OutgoingFrame {
@@ -10,6 +12,10 @@ final class OutgoingFrame {
     FrameOperation operation;
     /** 0 until it is sent for the first time. */
     long number;
+
+    /** Null until the stream has answered. The publishers get it once all earlier frames are answered. */
+    @Nullable
+    FrameOutcome outcome;
 
     boolean answered;
 

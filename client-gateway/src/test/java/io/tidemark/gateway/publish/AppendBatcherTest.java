@@ -177,7 +177,37 @@ class AppendBatcherTest {
         recover();
 
         assertThat(stream.stored).containsExactly("first", "a", "b");
-        assertThat(acks).containsExactly("ack.b {\"stream\":\"S\",\"seq\":3}", "ack.a {\"stream\":\"S\",\"seq\":2}");
+        assertThat(acks).containsExactly("ack.a {\"stream\":\"S\",\"seq\":2}", "ack.b {\"stream\":\"S\",\"seq\":3}");
+    }
+
+    @Test
+    void theAckOfADuplicateNeverOvertakesTheAckOfItsOriginal() {
+        publishFirst();
+        publish("a");
+        publish("a");
+        stream.loseAnswer();
+        stream.answerNext();
+        loop.run();
+        assertThat(acks).isEmpty();
+        recover();
+
+        assertThat(acks)
+                .containsExactly(
+                        "ack.a {\"stream\":\"S\",\"seq\":2}", "ack.a {\"stream\":\"S\",\"seq\":2,\"duplicate\": true}");
+    }
+
+    @Test
+    void aKnownOutcomeIsAckedEvenIfAnEarlierFrameIsGivenUp() {
+        publishFirst();
+        publish("a");
+        publish("b");
+        stream.loseAnswer();
+        stream.answerNext();
+        loop.run();
+        stream.forget();
+        recover();
+
+        assertThat(acks).containsExactly("ack.b {\"stream\":\"S\",\"seq\":3}");
     }
 
     @Test
