@@ -13,9 +13,7 @@
 
   <properties>
     <distribution>${project.build.directory}/tidemark</distribution>
-    <merged>${project.build.directory}/merged.jar</merged>
     <licences.skip>true</licences.skip>
-    <compatible.version>2.15.1</compatible.version>
   </properties>
 
   <dependencies>
@@ -95,12 +93,6 @@
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j2-impl</artifactId>
     </dependency>
-    <!-- For io.tidemark.prelink, which runs in the build and isn't shipped. -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -111,134 +103,17 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <!-- Writes the list of Log4j's plugins that takes the place of its own. -->
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-core</artifactId>
-                  <version>${log4j.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <annotationProcessors>
-                <annotationProcessor>org.apache.logging.log4j.core.config.plugins.processor.PluginProcessor</annotationProcessor>
-              </annotationProcessors>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <!-- One jar: opening sixty takes a twentieth of a second of each start. -->
-          <execution>
-            <id>merged</id>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${merged}</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet>
-                <excludes>
-                  <!-- Most of it are native libraries, of which a release keeps few. -->
-                  <exclude>org.rocksdb:rocksdbjni</exclude>
-                  <!-- Annotations for compilers. -->
-                  <exclude>*:*annotations</exclude>
-                  <exclude>*:jspecify</exclude>
-                  <exclude>*:jsr305</exclude>
-                </excludes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>io/tidemark/prelink/**</exclude>
-                    <!-- What is true of one jar only. -->
-                    <exclude>**/module-info.class</exclude>
-                    <exclude>META-INF/**/MANIFEST.MF</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/DEPENDENCIES</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.?SA</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- What Ratis' own transports need, and descriptions that would hide those of the libraries in use. -->
-                  <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
-                  <excludes>
-                    <exclude>**/io/grpc/**</exclude>
-                    <exclude>**/io/netty/channel/**</exclude>
-                    <exclude>**/io/netty/handler/**</exclude>
-                    <exclude>**/gson/**</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/native*/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/services/**</exclude>
-                    <exclude>google/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- Its provider for Java's cryptography isn't used. -->
-                  <artifact>org.bouncycastle:*</artifact>
-                  <excludes>
-                    <exclude>**/jcajce/**</exclude>
-                    <exclude>**/jce/**</exclude>
-                    <exclude>**/pqc/**</exclude>
-                    <exclude>META-INF/services/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>*:log4j-core</artifact>
-                  <excludes>
-                    <exclude>**/Log4j2Plugins.dat</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE.txt</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE.txt</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/io.netty.versions.properties</resource>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>rocksdb</id>
+            <id>libraries</id>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <phase>package</phase>
             <configuration>
-              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <includeScope>runtime</includeScope>
+              <!-- The manifest names the jars. Without versions in the names, an operator can replace one. -->
               <stripVersion>true</stripVersion>
               <outputDirectory>${distribution}/lib</outputDirectory>
             </configuration>
@@ -258,10 +133,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -317,22 +188,23 @@
                 </copy>
                 <chmod dir="${distribution}/bin" includes="*" perm="755" />
                 <symlink link="${distribution}/bin/nats-server" overwrite="true" resource="tidemark" />
-                <echo file="${distribution}/lib/VERSION" message="${compatible.version}" />
                 <exec errorproperty="ignored" executable="git" failifexecutionfails="false" outputproperty="commit">
                   <arg value="rev-parse" />
                   <arg value="--short=10" />
                   <arg value="HEAD" />
                 </exec>
                 <echo file="${distribution}/lib/RELEASE" message="${project.version} (${commit})" />
-                <java classname="io.tidemark.prelink.Prelink" classpathref="maven.compile.classpath" failonerror="true" fork="true">
-                  <arg value="${merged}" />
-                  <arg value="${distribution}/lib/tidemark.jar" />
-                </java>
-                <!-- Nothing but a manifest: the JVM opens the jar that it is started with twice. -->
-                <jar destfile="${distribution}/lib/start.jar">
+                <manifestclasspath jarfile="${distribution}/lib/tidemark.jar" property="libraries">
+                  <classpath>
+                    <sort>
+                      <fileset dir="${distribution}/lib" includes="*.jar" />
+                    </sort>
+                  </classpath>
+                </manifestclasspath>
+                <jar basedir="${project.build.outputDirectory}" destfile="${distribution}/lib/tidemark.jar">
                   <manifest>
                     <attribute name="Main-Class" value="io.tidemark.node.Main" />
-                    <attribute name="Class-Path" value="tidemark.jar rocksdbjni.jar" />
+                    <attribute name="Class-Path" value="${libraries}" />
                     <!-- For Netty's buffers. As flags, they would keep the JVM from using its archived modules. -->
                     <attribute name="Add-Opens" value="java.base/java.nio java.base/jdk.internal.misc" />
                   </manifest>

@@ -8,10 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * A {@link Rehearsal} on each of three nodes, all in this process. {@code tidemark-prepare} names this class: what is loaded
- * before it is a single node's.
- */
+/** A {@link Rehearsal} on each of three nodes, all in this process. */
 final class ClusterRehearsal {
     private ClusterRehearsal() {}
 
@@ -28,7 +25,7 @@ final class ClusterRehearsal {
     private static Node member(Path directory, String name, List<String> more) {
         List<String> arguments = new ArrayList<>(List.of("-js", "-a", "127.0.0.1", "-p", "-1", "-n", name));
         arguments.addAll(List.of("-sd", directory.resolve(name).toString()));
-        arguments.addAll(List.of("--cluster_name", "rehearsal", "--cluster", "nats://127.0.0.1:-1"));
+        arguments.addAll(List.of("--cluster_name", "training", "--cluster", "nats://127.0.0.1:-1"));
         arguments.addAll(more);
         NodeConfig config = Main.read(CommandLine.parse(arguments.toArray(new String[0])));
         Node node = new Node(config, () -> config);

@@ -5,26 +5,18 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import org.apache.logging.log4j.core.Core;
-import org.apache.logging.log4j.core.Layout;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import org.apache.logging.log4j.core.LogEvent;
-import org.apache.logging.log4j.core.config.plugins.Plugin;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 import org.jspecify.annotations.Nullable;
 
-/**
- * nats-server's lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}.
- *
- * <p>Written by hand, because Log4j's pattern or a {@code DateTimeFormatter} takes a tenth of the time until a node is ready.
- *
- * <p>In the distribution this is Log4j's only plugin: it would load all two hundred of its own at each start.
- */
-@Plugin(name = "LogLine", category = Core.CATEGORY_NAME, elementType = Layout.ELEMENT_TYPE)
+/** The layout of nats-server's log lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}. */
 final class LogLine extends AbstractStringLayout {
-    private static final int NANOS_PER_MICRO = 1_000;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu/MM/dd HH:mm:ss.SSSSSS ", Locale.ROOT);
 
     private final String process = "[" + ProcessHandle.current().pid() + "] ";
     private final @Nullable ZoneId zone;
@@ -40,7 +32,7 @@ final class LogLine extends AbstractStringLayout {
         if (zone != null) {
             Instant instant = Instant.ofEpochSecond(
                     event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
-            time(line, LocalDateTime.ofInstant(instant, zone));
+            TIME.formatTo(instant.atZone(zone), line);
         }
         line.append('[').append(level(event)).append("] ");
         text(line, event.getMessage().getFormattedMessage());
@@ -64,22 +56,6 @@ final class LogLine extends AbstractStringLayout {
                 line.append(Character.isISOControl(next) && next != '\t' ? '?' : next);
             }
         }
-    }
-
-    private static void time(StringBuilder line, LocalDateTime time) {
-        line.append(time.getYear());
-        number(line.append('/'), time.getMonthValue(), 2);
-        number(line.append('/'), time.getDayOfMonth(), 2);
-        number(line.append(' '), time.getHour(), 2);
-        number(line.append(':'), time.getMinute(), 2);
-        number(line.append(':'), time.getSecond(), 2);
-        number(line.append('.'), time.getNano() / NANOS_PER_MICRO, 6);
-        line.append(' ');
-    }
-
-    private static void number(StringBuilder line, int value, int digits) {
-        String text = Integer.toString(value);
-        line.append("0".repeat(digits - text.length())).append(text);
     }
 
     private static String level(LogEvent event) {

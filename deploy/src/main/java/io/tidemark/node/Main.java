@@ -74,11 +74,8 @@ public final class Main {
                     + config.files().digest() + ")");
             return 0;
         }
-        try (HeadStart ahead = new HeadStart(config.jetStream().enabled())) {
-            Logs.configure(config.logging());
-            ahead.logIsSet();
-            return runNodes(config, commandLine);
-        }
+        Logs.configure(config.logging());
+        return runNodes(config, commandLine);
     }
 
     /** One after the other, until one ends for good. Returns the exit status. */
@@ -117,20 +114,20 @@ public final class Main {
             LogManager.getLogger(Main.class).fatal("Can't start", failed);
             return 1;
         }
-        if (Boolean.getBoolean("tidemark.rehearsal")) {
-            lifecycle.endAfter(() -> rehearse(node));
+        if (Boolean.getBoolean("tidemark.training")) {
+            lifecycle.endAfter(() -> train(node));
         }
         return lifecycle.awaitEnd(memory);
     }
 
     /** Returns the exit status. */
-    private static int rehearse(Node node) {
+    private static int train(Node node) {
         try {
             Rehearsal.of(node, 1);
             ClusterRehearsal.in(node.config().jetStream().storeDirectory().resolveSibling("cluster"));
             return 0;
         } catch (IOException failed) {
-            LogManager.getLogger(Main.class).fatal("rehearsal failed", failed);
+            LogManager.getLogger(Main.class).fatal("The training run failed", failed);
             return 1;
         }
     }

@@ -2,7 +2,6 @@ package io.tidemark.node;
 
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.stream.model.ApiLevel;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,9 +50,16 @@ final class Program implements AutoCloseable {
                         .map(entry -> Path.of(entry).toUri().toString())
                         .collect(Collectors.joining(" ")));
         attributes.putValue("Add-Opens", "java.base/java.nio java.base/jdk.internal.misc");
-        new JarOutputStream(Files.newOutputStream(lib.resolve("start.jar")), manifest).close();
-        Files.writeString(lib.resolve("VERSION"), ApiLevel.SERVER_VERSION);
+        new JarOutputStream(Files.newOutputStream(lib.resolve("tidemark.jar")), manifest).close();
+        Files.copy(
+                Path.of("src/main/dist/etc/jvm.options"),
+                Files.createDirectories(home.resolve("etc")).resolve("jvm.options"));
         Files.writeString(lib.resolve("RELEASE"), "1.2.3 (abc)");
+    }
+
+    /** The file that the launcher reads its JVM options from. */
+    Path jvmOptions() {
+        return bin.resolveSibling("etc/jvm.options");
     }
 
     /** A name for the launcher that no other process has, so that signals without a pid find only what was started here. */

@@ -160,6 +160,29 @@ class ProgramTest {
     }
 
     @Test
+    void jvmOptionsApplyToTheJavaVersionsThatTheirLinesName() throws Exception {
+        int java = Runtime.version().feature();
+        Files.writeString(
+                program.jvmOptions(),
+                "\ufeff# saved on Windows\r\n\r\n  -XshowSettings:properties\r\n%d-%d:-Dthis=1\r\n17-:-Dopen=2\n%d-:-Dlater=3\n9-16:-Dearlier=4"
+                        .formatted(java, java, java + 1));
+
+        assertThat(program.run("nats-server", "--version").output())
+                .contains("this = 1\n", "open = 2\n")
+                .doesNotContain("later = ", "earlier = ");
+    }
+
+    @Test
+    void aLineThatIsNoJvmOptionIsRefusedWithItsNumber() throws Exception {
+        Files.writeString(program.jvmOptions(), "-Xss1m\nXmx2g\n");
+
+        Program.Ended ended = program.run("nats-server", "--version");
+
+        assertThat(ended.status()).isEqualTo(1);
+        assertThat(ended.output()).contains("jvm.options:2: not a JVM option: Xmx2g");
+    }
+
+    @Test
     void aServerThatCannotStartEnds() throws Exception {
         Program.Ended ended = program.run("nats-server", "-a", "127.0.0.1", "-p", "70000");
 
