@@ -52,6 +52,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <scope>test</scope>
@@ -145,6 +149,18 @@
             <phase>generate-test-resources</phase>
             <configuration>
               <outputFile>${project.build.directory}/chaos.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- For the programs "bench" and "sizes". -->
+            <id>libraries</id>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <includeArtifactIds>HdrHistogram</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>

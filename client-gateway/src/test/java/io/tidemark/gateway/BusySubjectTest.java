@@ -1,8 +1,10 @@
 package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.subject.InternalSubscriber;
+import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +29,10 @@ class BusySubjectTest {
             return publisher.barrier();
         });
         new Thread(flood).start();
-        Conditions.until("the flood runs", () -> flooded.get() > 0);
+        await("the flood runs")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> flooded.get() > 0);
 
         for (int i = 0; i < GatewayConfig.DEFAULT_EVENT_LOOPS; i++) {
             RawClient other = gateway.client();

@@ -1,10 +1,12 @@
 package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.SessionInfo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -60,13 +62,21 @@ class FullMemoryTest {
             stopped.add(gateway.client());
             stopped.get(i).send("PUB a " + size + "\r\n" + "x".repeat(size - 1));
             if (i < 24) {
-                Conditions.until("the part has arrived", () -> memory.inputs().heldBytes() >= before + size);
+                await("the part has arrived")
+                        .atMost(Duration.ofMinutes(1))
+                        .pollInterval(Duration.ofMillis(2))
+                        .until(() -> memory.inputs().heldBytes() >= before + size);
             }
         }
 
-        Conditions.until(
-                "some are closed", () -> !gateway.get().sessions().closed().isEmpty());
-        Conditions.until("there is room again", () -> !memory.isExceeded());
+        await("some are closed")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> !gateway.get().sessions().closed().isEmpty());
+        await("there is room again")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> !memory.isExceeded());
         assertThat(gateway.get().sessions().closed())
                 .extracting(SessionInfo::reason)
                 .containsOnly("Read Error");
@@ -75,7 +85,10 @@ class FullMemoryTest {
         for (RawClient client : stopped) {
             client.close();
         }
-        Conditions.until("their parts are free", () -> memory.inputs().heldBytes() < 1000);
+        await("their parts are free")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> memory.inputs().heldBytes() < 1000);
     }
 
     @Test
@@ -166,9 +179,15 @@ class FullMemoryTest {
         flood(16);
 
         gateway.get().sessions().kick(1);
-        Conditions.until("it is kicked", () -> gateway.get().sessions().count() == 1);
+        await("it is kicked")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> gateway.get().sessions().count() == 1);
         stuck.close();
 
-        Conditions.until("its output is free", () -> memory.outputs().heldBytes() == 0);
+        await("its output is free")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> memory.outputs().heldBytes() == 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.tidemark.gateway.access.Account;
@@ -13,6 +14,7 @@ import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.session.AccountConnections;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -328,8 +330,10 @@ class GatewayTest {
 
         gateway.get().reload(GatewayMain.settings(limitedTo(2)), List.of(Door.plain("127.0.0.1", -1)));
 
-        Conditions.until(
-                "three are closed", () -> gateway.get().sessions().closed().size() == 3);
+        await("three are closed")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> gateway.get().sessions().closed().size() == 3);
         assertThat(gateway.get().sessions().accounts().limitedHere()).isEqualTo(Map.of("A", 2L));
     }
 

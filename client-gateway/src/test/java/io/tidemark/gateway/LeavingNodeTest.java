@@ -1,6 +1,7 @@
 package io.tidemark.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.route.RouteConfig;
 import io.tidemark.gateway.route.RouteTraffic;
@@ -46,9 +47,10 @@ class LeavingNodeTest {
         }
         service = staying.client();
         service.send("SUB ask 1\r\n");
-        Conditions.until(
-                "the service is known",
-                () -> toStaying.isUp("b")
+        await("the service is known")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> toStaying.isUp("b")
                         && toLeaving.isUp("a")
                         && leaving.get().outbox().hasInterest("$G", "ask", null));
     }
@@ -92,8 +94,10 @@ class LeavingNodeTest {
         assertThat(after.lines(2)).isEqualTo("MSG _INBOX.c.1 1 0\r\n\r\n");
         service.send("PUB _INBOX.c.2 0\r\n\r\n");
         service.barrier();
-        Conditions.until(
-                "the stand-in has gone", () -> !staying.get().outbox().hasInterest("$G", "_INBOX.c.2", StandIn.QUEUE));
+        await("the stand-in has gone")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> !staying.get().outbox().hasInterest("$G", "_INBOX.c.2", StandIn.QUEUE));
         assertThat(after.barrier()).isEqualTo("MSG _INBOX.c.2 1 0\r\n\r\n");
     }
 
@@ -101,7 +105,10 @@ class LeavingNodeTest {
     void aRunOfMessagesFromAnotherNodeIsAsEachAloneWouldBe() throws IOException {
         RawClient counting = staying.client();
         counting.send("SUB few 1\r\nUNSUB 1 2\r\n");
-        Conditions.until("it is known", () -> leaving.get().outbox().hasInterest("$G", "few", null));
+        await("it is known")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> leaving.get().outbox().hasInterest("$G", "few", null));
 
         leaving.client()
                 .send(

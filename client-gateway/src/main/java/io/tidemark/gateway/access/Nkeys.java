@@ -7,6 +7,8 @@ import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Pattern;
+import org.apache.commons.codec.binary.Base32;
 
 /**
  * Public keys as NATS writes them: a kind's letter, the Ed25519 key and a checksum, in base 32; and what is signed with them.
@@ -29,7 +31,10 @@ public final class Nkeys {
         }
     }
 
-    private static final String BASE_32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    private static final Base32 BASE_32 = new Base32();
+    /** The decoder would skip other characters and accept lower case, and a key must have only one spelling. */
+    private static final Pattern ALPHABET = Pattern.compile("[A-Z2-7]{56}|[A-Z2-7]{58}");
+
     static final int KEY_BYTES = 32;
     /** The letter that seeds begin with. */
     private static final int SEED = 18 << 3;
@@ -83,15 +88,7 @@ public final class Nkeys {
         int checksum = checksum(raw);
         raw[raw.length - 2] = (byte) checksum;
         raw[raw.length - 1] = (byte) (checksum >> 8);
-        StringBuilder text = new StringBuilder();
-        for (int bit = 0; bit < raw.length * 8; bit += 5) {
-            int value = 0;
-            for (int i = bit; i < bit + 5; i++) {
-                value = value << 1 | raw[i / 8] >> 7 - i % 8 & 1;
-            }
-            text.append(BASE_32.charAt(value));
-        }
-        return text.toString();
+        return BASE_32.encodeToString(raw);
     }
 
     /** True where the key has signed the message. {@code signature} is base 64 of either alphabet. */
@@ -118,26 +115,9 @@ public final class Nkeys {
                 .decode(text.replace('+', '-').replace('/', '_').replaceFirst("=+$", ""));
     }
 
-    /** Empty where the text isn't base 32. */
+    /** Empty if the text isn't base 32 of the length of a public key or a seed. */
     private static byte[] decode(String text) {
-        byte[] bytes = new byte[text.length() * 5 / 8];
-        int bits = 0;
-        int held = 0;
-        int at = 0;
-        for (int i = 0; i < text.length(); i++) {
-            int value = BASE_32.indexOf(text.charAt(i));
-            if (value < 0) {
-                return new byte[0];
-            }
-            held = held << 5 | value;
-            bits += 5;
-            if (bits >= 8) {
-                bits -= 8;
-                bytes[at++] = (byte) (held >> bits);
-                held &= (1 << bits) - 1;
-            }
-        }
-        return bytes;
+        return ALPHABET.matcher(text).matches() ? BASE_32.decode(text) : new byte[0];
     }
 
     private static boolean hasChecksum(byte[] raw) {

@@ -1,7 +1,6 @@
 package io.tidemark.gateway.door;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,14 +19,16 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /** What a PEM file holds, in whatever form and order tools write it: the text around its blocks means nothing. */
 final class PemFile {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTET_STRING = 0x04;
-    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
     private final Path path;
     private final List<Block> blocks = new ArrayList<>();
@@ -84,7 +85,7 @@ final class PemFile {
                     throw new TlsException("the key in " + path + " is encrypted: give it without a passphrase", null);
                 }
                 byte[] der = decode(block);
-                return key(key, block.type.equals("PRIVATE KEY") ? der : wrapped(key, der));
+                return key(key, block.type.equals("PRIVATE KEY") ? der : toPkcs8(key, der));
             }
         }
         throw new TlsException("no private key in " + path, null);
@@ -108,47 +109,15 @@ final class PemFile {
         }
     }
 
-    /** The older forms ({@code RSA PRIVATE KEY}, {@code EC PRIVATE KEY}) lack the algorithm: the public key has it. */
-    private static byte[] wrapped(PublicKey key, byte[] older) {
-        byte[] outer = key.getEncoded();
-        int algorithm = contentOf(outer, 0);
-        int end = contentOf(outer, algorithm) + lengthOf(outer, algorithm);
-        ByteArrayOutputStream inner = new ByteArrayOutputStream();
-        inner.writeBytes(VERSION_0);
-        inner.write(outer, algorithm, end - algorithm);
-        inner.writeBytes(element(OCTET_STRING, older));
-        return element(SEQUENCE, inner.toByteArray());
-    }
-
-    private static byte[] element(int tag, byte[] content) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(tag);
-        if (content.length >= 0x100) {
-            out.write(0x82);
-            out.write(content.length >> 8);
-        } else if (content.length >= 0x80) {
-            out.write(0x81);
+    /** Converts an {@code RSA PRIVATE KEY} or {@code EC PRIVATE KEY} to PKCS #8, with the algorithm of the public key. */
+    private byte[] toPkcs8(PublicKey key, byte[] der) {
+        try {
+            AlgorithmIdentifier algorithm =
+                    SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm();
+            return new PrivateKeyInfo(algorithm, ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(der)))
+                    .getEncoded();
+        } catch (IOException | RuntimeException damaged) {
+            throw new TlsException(path + " is damaged: " + damaged.getMessage(), damaged);
         }
-        out.write(content.length);
-        out.writeBytes(content);
-        return out.toByteArray();
-    }
-
-    /** Where the content of the element begins that begins at {@code at}. */
-    private static int contentOf(byte[] der, int at) {
-        int first = der[at + 1] & 0xFF;
-        return at + 2 + (first < 0x80 ? 0 : first & 0x7F);
-    }
-
-    private static int lengthOf(byte[] der, int at) {
-        int first = der[at + 1] & 0xFF;
-        if (first < 0x80) {
-            return first;
-        }
-        int length = 0;
-        for (int i = 0; i < (first & 0x7F); i++) {
-            length = length << 8 | der[at + 2 + i] & 0xFF;
-        }
-        return length;
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
@@ -10,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.HdrHistogram.Histogram;
 
 /** Some requests in a row, round after round, for as long as something else goes on. None of them may be refused. */
 final class Chore implements Activity {
@@ -25,7 +25,7 @@ final class Chore implements Activity {
     private final byte[] inbox;
     private final long gapNanos;
     private final IntFunction<List<Step>> stepsOf;
-    private final Latencies latencies = new Latencies();
+    private final Histogram latencies = Figures.newHistogram();
     /** The first one is under way. */
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
@@ -53,7 +53,7 @@ final class Chore implements Activity {
     }
 
     /** Of whole rounds. */
-    Latencies latencies() {
+    Histogram latencies() {
         return latencies;
     }
 
@@ -84,7 +84,7 @@ final class Chore implements Activity {
         }
         if (steps.isEmpty()) {
             rounds++;
-            latencies.record(System.nanoTime() - begunAtNanos);
+            latencies.recordValue(System.nanoTime() - begunAtNanos);
         } else {
             send(steps.element());
         }

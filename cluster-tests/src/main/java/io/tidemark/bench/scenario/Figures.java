@@ -1,9 +1,9 @@
 package io.tidemark.bench.scenario;
 
-import io.tidemark.bench.check.Latencies;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.HdrHistogram.Histogram;
 
 /** What a run measured: numbers with names that end in their unit, in the order of the table. */
 public final class Figures {
@@ -17,9 +17,21 @@ public final class Figures {
     }
 
     /** The median and the 99th percentile, in milliseconds. */
-    Figures put(Latencies latencies) {
-        return put("p50 ms", latencies.percentileNanos(0.5) / NANOS_PER_MILLI)
-                .put("p99 ms", latencies.percentileNanos(0.99) / NANOS_PER_MILLI);
+    /** For latencies in nanoseconds, precise to 1 %. */
+    static Histogram newHistogram() {
+        return new Histogram(2);
+    }
+
+    static long percentile(Histogram latencies, int percent) {
+        if (latencies.getTotalCount() == 0) {
+            throw new IllegalStateException("nothing was recorded");
+        }
+        return latencies.getValueAtPercentile(percent);
+    }
+
+    Figures put(Histogram latencies) {
+        return put("p50 ms", percentile(latencies, 50) / NANOS_PER_MILLI)
+                .put("p99 ms", percentile(latencies, 99) / NANOS_PER_MILLI);
     }
 
     public Map<String, Double> values() {

@@ -1,17 +1,17 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.DeliveryLedger;
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.check.Payload;
 import io.tidemark.bench.wire.Activity;
 import java.io.IOException;
+import org.HdrHistogram.Histogram;
 
 /** The time from a publish until a pull that waits has the message. Each is published once the one before has arrived. */
 final class LoneDeliveries implements Activity {
     private final Publisher publisher;
     private final Puller puller;
     private final DeliveryLedger deliveries;
-    private final Latencies latencies = new Latencies();
+    private final Histogram latencies = Figures.newHistogram();
     private long sentAtNanos;
 
     private LoneDeliveries(Publisher publisher, Puller puller, DeliveryLedger deliveries) {
@@ -39,8 +39,8 @@ final class LoneDeliveries implements Activity {
     @Override
     public void turn() {
         puller.turn();
-        if (deliveries.delivered() > latencies.count()) {
-            latencies.record(System.nanoTime() - sentAtNanos);
+        if (deliveries.delivered() > latencies.getTotalCount()) {
+            latencies.recordValue(System.nanoTime() - sentAtNanos);
         }
         if (publisher.sent() == deliveries.delivered()) {
             sentAtNanos = System.nanoTime();

@@ -1,7 +1,6 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.scenario.Chore.Step;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
@@ -11,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 
 /**
  * Small, independent operations, each at its own pace: publishes with ids, jobs that are taken and acked, puts, requests, readers
@@ -56,8 +56,8 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
         Figures figures = run.measure("op", count, new AllOf(List.of(new AllOf(chores), enough)));
         run.prepare(Activity.until(() -> worker.confirmed >= Chore.rounds(List.of(job)), "a job is lost"));
         return figures.put(chores.get(0).latencies())
-                .put("job to its worker p50 ms", worker.latencies.percentileNanos(0.5) / 1e6)
-                .put("bucket made, used, removed ms", tenant.latencies().percentileNanos(0.5) / 1e6);
+                .put("job to its worker p50 ms", Figures.percentile(worker.latencies, 50) / 1e6)
+                .put("bucket made, used, removed ms", Figures.percentile(tenant.latencies(), 50) / 1e6);
     }
 
     /** Reads the last of some orders, and goes away without saying so. */
@@ -81,7 +81,7 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
 
     /** Takes each job once and in order, by a pull that waits, and has its ack confirmed. */
     private static final class Worker {
-        private final Latencies latencies = new Latencies();
+        private final Histogram latencies = Figures.newHistogram();
         private final ArrayDeque<Long> publishedAt = new ArrayDeque<>();
         private int taken;
         private int confirmed;
@@ -95,7 +95,7 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
                     throw new CheckFailed("instead of job " + taken + ": " + job.headers() + job.payload());
                 }
                 taken++;
-                latencies.record(System.nanoTime() - publishedAt.remove());
+                latencies.recordValue(System.nanoTime() - publishedAt.remove());
                 client.answer(job, Connection.ascii(inbox + ".acked"), Connection.ascii("+ACK"));
             });
             byte[] all = Connection.ascii("{\"batch\":" + Integer.MAX_VALUE + "}");

@@ -1,11 +1,11 @@
 package io.tidemark.bench.scenario;
 
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.check.Payload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.HdrHistogram.Histogram;
 
 /**
  * Publishing to new streams, acknowledged.
@@ -26,7 +26,7 @@ record Publish(int replicas, int streams, UnaryOperator<Load> shape) implements 
             targets.add(new Target(stream, perStream));
         }
         int messages = perStream * streams;
-        Latencies latencies = new Latencies();
+        Histogram latencies = Figures.newHistogram();
         List<Publisher> publishers = new ArrayList<>();
         for (int i = 0; i < load.connections(); i++) {
             publishers.add(new Publisher(

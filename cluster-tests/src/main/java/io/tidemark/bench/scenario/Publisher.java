@@ -1,13 +1,13 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.check.Payload;
 import io.tidemark.bench.check.PubAck;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /**
  * Publishes a part of a run's messages on one connection, with at most a window of them waiting for their acks, which
@@ -17,7 +17,7 @@ final class Publisher implements Activity {
     private final Connection connection;
     private final List<Target> targets;
     private final Payload payload;
-    private final Latencies latencies;
+    private final Histogram latencies;
     private final int window;
     private final int first;
     private final int step;
@@ -36,7 +36,7 @@ final class Publisher implements Activity {
             Connection connection,
             List<Target> targets,
             Payload payload,
-            Latencies latencies,
+            Histogram latencies,
             int window,
             int first,
             int step,
@@ -56,7 +56,7 @@ final class Publisher implements Activity {
 
     /** All messages of a new stream, on one connection. */
     static Publisher toOne(Connection connection, Target target, Payload payload, int window, int count) {
-        return new Publisher(connection, List.of(target), payload, new Latencies(), window, 0, 1, count);
+        return new Publisher(connection, List.of(target), payload, Figures.newHistogram(), window, 0, 1, count);
     }
 
     @Override
@@ -86,7 +86,7 @@ final class Publisher implements Activity {
             throw new CheckFailed("message " + number + " was taken for a duplicate");
         }
         target.ledger().ack(number / targets.size(), ack.sequence());
-        latencies.record(System.nanoTime() - sentAtNanos[index]);
+        latencies.recordValue(System.nanoTime() - sentAtNanos[index]);
         acked++;
     }
 
@@ -95,7 +95,7 @@ final class Publisher implements Activity {
     }
 
     /** From a publish to its ack. */
-    Latencies latencies() {
+    Histogram latencies() {
         return latencies;
     }
 

@@ -1,10 +1,10 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.check.Latencies;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
+import org.HdrHistogram.Histogram;
 
 /** Sends requests, each after the answer to the one before. */
 final class Requester implements Activity {
@@ -29,7 +29,7 @@ final class Requester implements Activity {
     private final Connection connection;
     private final Requests requests;
     private final int count;
-    private final Latencies latencies = new Latencies();
+    private final Histogram latencies = Figures.newHistogram();
     private final byte[] inbox = Connection.ascii(INBOX);
     private long sentAtNanos;
     private int sent;
@@ -60,12 +60,12 @@ final class Requester implements Activity {
             sent--;
             return;
         }
-        latencies.record(System.nanoTime() - sentAtNanos);
+        latencies.recordValue(System.nanoTime() - sentAtNanos);
         requests.check(answered, answer);
         answered++;
     }
 
-    Latencies latencies() {
+    Histogram latencies() {
         return latencies;
     }
 

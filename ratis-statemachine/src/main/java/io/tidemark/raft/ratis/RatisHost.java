@@ -22,7 +22,6 @@ import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +40,6 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -200,15 +198,6 @@ public final class RatisHost implements GroupHost {
     public static RatisHost open(
             RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer) {
         return open(config, store, wallClockNanos, transfer, Disk.REAL);
-    }
-
-    /** Does now what the first log of a process would wait for: Ratis fills a megabyte, byte by byte. Any thread. */
-    public static void prepareLogs() {
-        try {
-            MethodHandles.lookup().ensureInitialized(SegmentedRaftLogOutputStream.class);
-        } catch (IllegalAccessException impossible) {
-            throw new IllegalStateException("the class is public", impossible);
-        }
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.tidemark.raft.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.tidemark.raft.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,11 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 
-/** Waits for conditions, with a deadline. */
+/** Awaitility with this module's timeouts. A failure shows the state of the nodes. */
 final class Await {
     private static final long DEADLINE_SECONDS = 60;
 
@@ -23,24 +27,28 @@ final class Await {
     }
 
     static void within(Duration time, BooleanSupplier condition, Supplier<?> state) {
-        long deadline = System.nanoTime() + time.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within " + time.toSeconds() + " s: " + state.get());
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        try {
+            polling().atMost(time).until(condition::getAsBoolean);
+        } catch (ConditionTimeoutException late) {
+            throw new AssertionError("not within " + time.toSeconds() + " s: " + state.get(), late);
         }
     }
 
-    /** Watches that long. */
+    /** Fails as soon as the condition holds within that time. */
     static void never(Duration time, BooleanSupplier condition, Supplier<?> state) {
-        long deadline = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() < deadline) {
-            if (condition.getAsBoolean()) {
-                throw new AssertionError("came true: " + state.get());
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-        }
+        polling().during(time).atMost(time.plusSeconds(DEADLINE_SECONDS)).until(() -> {
+            assertThat(condition.getAsBoolean())
+                    .withFailMessage(() -> "came true: " + state.get())
+                    .isFalse();
+            return true;
+        });
+    }
+
+    private static ConditionFactory polling() {
+        return await().pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2));
     }
 
     /** What it supplies once it does; until then it refuses, as while a leader is elected. */

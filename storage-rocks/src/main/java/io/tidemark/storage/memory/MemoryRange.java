@@ -9,9 +9,10 @@ import io.tidemark.storage.View;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
-/** What one range holds at one moment. Immutable. */
-record MemoryRange(Map<Table, SortedTree> tables) implements View {
+/** The content of one range at one moment. Immutable. */
+record MemoryRange(Map<Table, TreePMap<Bytes, Bytes>> tables) implements View {
     static final MemoryRange EMPTY = new MemoryRange(Map.of());
 
     MemoryRange {
@@ -20,36 +21,25 @@ record MemoryRange(Map<Table, SortedTree> tables) implements View {
 
     @Override
     public @Nullable Bytes get(Table table, Bytes key) {
-        SortedTree found = SortedTree.find(tables.get(table), key);
-        return found == null ? null : found.value();
+        return rows(table).get(key);
     }
 
     @Override
     public Cursor scan(Table table, Bytes from, @Nullable Bytes to) {
-        SortedTree tree = tables.get(table);
-        return new TreeCursor() {
-            @Override
-            @Nullable
-            SortedTree after(@Nullable SortedTree last) {
-                // The smallest key above another one is that one and a zero byte.
-                Bytes next = last == null ? from : last.key().concat(Bytes.wrap(new byte[1]));
-                SortedTree found = SortedTree.ceiling(tree, next);
-                return found == null || to != null && found.key().compareTo(to) >= 0 ? null : found;
-            }
-        };
+        TreePMap<Bytes, Bytes> rows = rows(table);
+        return new RowCursor(from, to, last -> last == null ? rows.ceilingEntry(from) : rows.higherEntry(last));
     }
 
     @Override
     public Cursor scanBackward(Table table, Bytes from, @Nullable Bytes to) {
-        SortedTree tree = tables.get(table);
-        return new TreeCursor() {
-            @Override
-            @Nullable
-            SortedTree after(@Nullable SortedTree last) {
-                SortedTree found = SortedTree.lower(tree, last == null ? to : last.key());
-                return found == null || found.key().compareTo(from) < 0 ? null : found;
+        TreePMap<Bytes, Bytes> rows = rows(table);
+        return new RowCursor(from, to, last -> {
+            Bytes bound = last == null ? to : last;
+            if (bound != null) {
+                return rows.lowerEntry(bound);
             }
-        };
+            return rows.isEmpty() ? null : rows.lastEntry(); // TreePMap throws if it is empty.
+        });
     }
 
     @Override
@@ -60,67 +50,79 @@ record MemoryRange(Map<Table, SortedTree> tables) implements View {
     MemoryRange with(BufferedBatch batch) {
         Changed changed = new Changed(new HashMap<>(tables));
         batch.copyTo(changed);
+        changed.tables.values().removeIf(Map::isEmpty);
         return new MemoryRange(changed.tables);
     }
 
     @Override
     public void close() {}
 
-    private record Changed(Map<Table, SortedTree> tables) implements BufferedBatch.Target {
+    private TreePMap<Bytes, Bytes> rows(Table table) {
+        return tables.getOrDefault(table, TreePMap.empty());
+    }
+
+    private record Changed(Map<Table, TreePMap<Bytes, Bytes>> tables) implements BufferedBatch.Target {
         @Override
         public void deleteRange(Table table, Bytes from, @Nullable Bytes to) {
-            SortedTree tree = tables.get(table);
-            SortedTree next = SortedTree.ceiling(tree, from);
-            while (next != null && (to == null || next.key().compareTo(to) < 0)) {
-                tree = SortedTree.remove(tree, next.key());
-                next = SortedTree.ceiling(tree, from);
+            if (to == null || from.compareTo(to) < 0) {
+                tables.computeIfPresent(
+                        table,
+                        (same, rows) ->
+                                rows.minusAll((to == null ? rows.tailMap(from) : rows.subMap(from, to)).keySet()));
             }
-            replace(table, tree);
         }
 
         @Override
         public void put(Table table, Bytes key, Bytes value) {
-            tables.put(table, SortedTree.put(tables.get(table), key, value));
+            tables.put(table, tables.getOrDefault(table, TreePMap.empty()).plus(key, value));
         }
 
         @Override
         public void delete(Table table, Bytes key) {
-            replace(table, SortedTree.remove(tables.get(table), key));
-        }
-
-        private void replace(Table table, @Nullable SortedTree tree) {
-            if (tree == null) {
-                tables.remove(table);
-            } else {
-                tables.put(table, tree);
-            }
+            tables.computeIfPresent(table, (same, rows) -> rows.minus(key));
         }
     }
 
-    private abstract static class TreeCursor implements Cursor {
-        private @Nullable SortedTree entry;
+    private interface Step {
+        /** The row after the one with this key; for a null key, the first row. */
+        Map.@Nullable Entry<Bytes, Bytes> after(@Nullable Bytes last);
+    }
+
+    private static final class RowCursor implements Cursor {
+        private final Bytes from;
+        private final @Nullable Bytes to;
+        private final Step step;
+        private Map.@Nullable Entry<Bytes, Bytes> row;
         private boolean ended;
 
-        /** @param last null for the first step */
-        abstract @Nullable SortedTree after(@Nullable SortedTree last);
+        RowCursor(Bytes from, @Nullable Bytes to, Step step) {
+            this.from = from;
+            this.to = to;
+            this.step = step;
+        }
 
         @Override
         public boolean next() {
             if (!ended) {
-                entry = after(entry);
-                ended = entry == null;
+                Map.Entry<Bytes, Bytes> next = step.after(row == null ? null : row.getKey());
+                row = next != null && isInRange(next.getKey()) ? next : null;
+                ended = row == null;
             }
             return !ended;
         }
 
+        private boolean isInRange(Bytes key) {
+            return key.compareTo(from) >= 0 && (to == null || key.compareTo(to) < 0);
+        }
+
         @Override
         public Bytes key() {
-            return entry().key();
+            return row().getKey();
         }
 
         @Override
         public Bytes value() {
-            return entry().value();
+            return row().getValue();
         }
 
         @Override
@@ -128,11 +130,11 @@ record MemoryRange(Map<Table, SortedTree> tables) implements View {
             ended = true;
         }
 
-        private SortedTree entry() {
-            if (entry == null) {
+        private Map.Entry<Bytes, Bytes> row() {
+            if (row == null) {
                 throw new IllegalStateException("not at an entry");
             }
-            return entry;
+            return row;
         }
     }
 }

@@ -10,13 +10,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /** RocksDB's native library, loaded once per process: later calls change nothing. */
-public final class NativeLibrary {
+final class NativeLibrary {
     private static boolean isLoaded;
 
     private NativeLibrary() {}
 
     /** Where the options name no directory, it is taken from the JVM's library path, or else unpacked from the jar. */
-    public static synchronized void load(RocksOptions options) {
+    static synchronized void load(RocksOptions options) {
         @Nullable Path directory = options.nativeLibraryDirectory();
         if (directory == null) {
             RocksDB.loadLibrary();
