@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.gateway.access.Authenticator;
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.door.Door;
 import io.tidemark.gateway.door.Sockets;
 import io.tidemark.gateway.memory.HeapBudget;
@@ -54,7 +55,7 @@ public final class ClientListener implements AutoCloseable {
     private final SessionSetup setup;
     private final List<AtomicReference<Doorway>> doorways = new ArrayList<>();
     private final List<Channel> accepting = new ArrayList<>();
-    private final Map<ClientSession, CompletableFuture<Void>> farewells = new ConcurrentHashMap<>();
+    private final Map<Session, CompletableFuture<Void>> farewells = new ConcurrentHashMap<>();
     private final AtomicBoolean isMakingRoom = new AtomicBoolean();
 
     /** Starts the event loops; nothing is accepted yet. */
@@ -166,7 +167,11 @@ public final class ClientListener implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         Doorway now = Objects.requireNonNull(doorway.get());
                         now.door().addStages(channel.pipeline());
-                        channel.pipeline().addLast(new ClientSession(channel, loopOf(channel), setup, now));
+                        channel.pipeline()
+                                .addLast(
+                                        now.door().type() == ConnectionType.LEAFNODE
+                                                ? new InboundLeafSession(channel, loopOf(channel), setup, now)
+                                                : new ClientSession(channel, loopOf(channel), setup, now));
                     }
                 });
         Channel open = bootstrap
@@ -211,7 +216,7 @@ public final class ClientListener implements AutoCloseable {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new ClientSession(channel, loop, setup, doorway, visit));
+                        channel.pipeline().addLast(new OutboundLeafSession(channel, loop, setup, doorway, visit));
                     }
                 })
                 .connect(address)
@@ -239,15 +244,14 @@ public final class ClientListener implements AutoCloseable {
             doorways.get(i).updateAndGet(doorway -> new Doorway(door, doorway.port(), doorway.listening()));
         }
         setup.settings(settings);
-        List<ClientSession> all = List.copyOf(setup.sessions().all());
-        int clients =
-                (int) all.stream().filter(session -> session.leaf() == null).count();
+        List<Session> all = List.copyOf(setup.sessions().all());
+        int clients = (int) all.stream().filter(ClientSession.class::isInstance).count();
         int surplus = Math.max(0, clients - settings.limits().maxConnections());
         if (surplus > 0) {
             LOG.info("Closed {} connections to fall within max_connections", surplus);
         }
-        all.subList(0, surplus).forEach(ClientSession::tooMany);
-        for (ClientSession session : all.subList(surplus, all.size())) {
+        all.subList(0, surplus).forEach(Session::tooMany);
+        for (Session session : all.subList(surplus, all.size())) {
             session.settingsChanged(judgesOtherwise);
             doors.stream()
                     .filter(session::cameThrough)
@@ -281,16 +285,16 @@ public final class ClientListener implements AutoCloseable {
 
     /** Closes sessions one by one over {@code millis}, after {@code graceMillis}. Returns at once. */
     public void drain(long graceMillis, long millis) {
-        List<ClientSession> left = List.copyOf(setup.sessions().all());
+        List<Session> left = List.copyOf(setup.sessions().all());
         long step = left.isEmpty() ? 0 : Math.min(1000, millis / left.size());
         long at = graceMillis;
-        for (ClientSession session : left) {
+        for (Session session : left) {
             group.next().schedule(() -> dismiss(session), at, TimeUnit.MILLISECONDS);
             at += step;
         }
     }
 
-    private void dismiss(ClientSession session) {
+    private void dismiss(Session session) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         if (farewells.putIfAbsent(session, over) == null) {
             session.dismiss(() -> {
@@ -304,9 +308,7 @@ public final class ClientListener implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
-        setup.sessions().all().stream()
-                .filter(session -> session.leaf() == null)
-                .forEach(this::dismiss);
+        setup.sessions().all().stream().filter(ClientSession.class::isInstance).forEach(this::dismiss);
         CompletableFuture.allOf(farewells.values().toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, Farewell.LONGEST.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -9,12 +9,12 @@ import org.slf4j.LoggerFactory;
 
 /** Tells what an exception on a client's connection means. */
 final class ConnectionFailure {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
     private ConnectionFailure() {}
 
     /** Logs what an operator should know of it, and returns why the session ends. */
-    static CloseReason report(ClientSession session, Throwable cause) {
+    static CloseReason report(Session session, Throwable cause) {
         if (cause.getCause() instanceof SSLException || cause instanceof SSLException) {
             LOG.error("{} - TLS handshake error: {}", session, reason(cause));
             return CloseReason.TLS_HANDSHAKE;

@@ -37,13 +37,9 @@ final class LeafConnection implements Leaf, Publisher {
     private static final String ACKS = "$JS.ACK.";
     private static final String ALL_ACKS = ACKS + ">";
     private static final String LOOPS = "$LDS.";
-    /** What a hub refuses, and would refuse again. */
-    private static final List<String> LASTING_ERRORS =
-            List.of("Loop detected", "same cluster name", "Permissions Violation");
-
     private static final String CROSSING_REPLIES = "_R_.";
 
-    private final ClientSession session;
+    private final LeafSession session;
     private final KnownClient client;
     private final Publishing publishing;
     private final Speaker speaker;
@@ -52,9 +48,6 @@ final class LeafConnection implements Leaf, Publisher {
     private final SessionSetup setup;
     /** What the other side listens to, by subject and queue. */
     private final Map<List<String>, Integer> theirs = new HashMap<>();
-
-    /** Null where the other side has come. */
-    private final @Nullable HubVisit visit;
 
     /** The trace of the message that is being published. */
     private @Nullable MessageTrace trace;
@@ -67,15 +60,13 @@ final class LeafConnection implements Leaf, Publisher {
     private volatile @Nullable InterestFeed feed;
 
     LeafConnection(
-            ClientSession session,
+            LeafSession session,
             KnownClient client,
             Publishing publishing,
             Speaker speaker,
             SessionOutput output,
             GatewayLoop loop,
-            SessionSetup setup,
-            @Nullable HubVisit visit) {
-        this.visit = visit;
+            SessionSetup setup) {
         this.session = session;
         this.client = client;
         this.publishing = publishing;
@@ -96,11 +87,6 @@ final class LeafConnection implements Leaf, Publisher {
         synchronized (theirs) {
             return theirs.keySet().stream().map(kind -> kind.get(0)).toList();
         }
-    }
-
-    /** True where this node went there. */
-    boolean isSpoke() {
-        return visit != null;
     }
 
     /** True where both are of one server for one of its accounts. Any thread. */
@@ -139,95 +125,27 @@ final class LeafConnection implements Leaf, Publisher {
         return new Subjects(allowed == null ? List.of() : allowed, rules.deny());
     }
 
-    /** Handles what only servers say; returns what is left for the session, null for nothing. */
-    @Nullable
-    ClientOp hear(ClientOp op) {
-        if (op instanceof ClientOp.Connect connect) {
-            return greet(connect);
-        } else if (feed == null && (op instanceof ClientOp.Routed || op instanceof ClientOp.Interest)) {
-            session.fail("the link hasn't begun", CloseReason.PROTOCOL_VIOLATION);
-        } else if (op instanceof ClientOp.Routed routed) {
-            publish(routed);
-        } else if (op instanceof ClientOp.Interest interest) {
-            listen(interest);
-        } else if (op instanceof ClientOp.Refused refused) {
-            LOG.error("{} - Leafnode Error {}", session, refused.why());
-            if (visit != null && LASTING_ERRORS.stream().anyMatch(refused.why()::contains)) {
-                visit.pauseLong();
-            }
-            session.close(CloseReason.PROTOCOL_VIOLATION);
-        } else if (!(op instanceof ClientOp.Info info)) {
-            return op;
-        } else if (visit != null) {
-            learn(info, visit);
-        }
-        return null;
+    /** The other server has sent its CONNECT or first INFO. {@code deliverable} are the subjects that it accepts. */
+    void identified(LeafGreeting said, String itsOrigin, SubjectRules deliverable) {
+        greeting = said;
+        origin = itsOrigin;
+        wanted = deliverable;
     }
 
-    /** The hub says what it is, and later what this side may do. */
-    private void learn(ClientOp.Info info, HubVisit here) {
-        LeafGreeting said = LeafJson.read(info.json()).orElse(null);
-        if (said == null || greeting == null && !said.isOfLeafs()) {
-            session.fail("attempted to connect to wrong port", CloseReason.WRONG_PORT);
-            return;
-        }
-        if (greeting == null) {
-            if (here.needsTls(said) && session.hasUnread()) {
-                // It may have been added by somebody between the two servers.
-                session.fail("what follows INFO isn't encrypted", CloseReason.TLS_HANDSHAKE);
-                return;
-            }
-            greeting = said;
-            origin = HUB + (said.cluster().isEmpty() ? said.server() : said.cluster());
-        }
-        User user = here.heard(said, setup.sessions().info(), session.channel(), speaker);
-        if (user != null && feed == null) {
-            client.actAs(user);
-            LOG.info("{} - Leafnode connection created for account: {}", session, user.account());
-            session.userKnown();
-            begin(user.account());
-        }
+    boolean isIdentified() {
+        return greeting != null;
     }
 
-    /** What is left is who it is: the session judges that as it does for clients. */
-    private @Nullable ClientOp greet(ClientOp.Connect connect) {
-        LeafGreeting said = LeafJson.read(connect.json()).orElse(null);
-        String cluster = setup.sessions().info().cluster().name();
-        if (said == null) {
-            session.close(CloseReason.PROTOCOL_VIOLATION);
-        } else if (!said.language().isEmpty()) {
-            session.fail("attempted to connect to leaf node port", CloseReason.WRONG_PORT);
-        } else if (said.cluster().contains(" ")) {
-            session.fail("cluster name cannot contain spaces or tabs", CloseReason.PROTOCOL_VIOLATION);
-        } else if (!cluster.isEmpty() && said.cluster().equals(cluster)) {
-            session.fail("remote leafnode has same cluster name", CloseReason.CLUSTER_NAMES_IDENTICAL);
-        } else if (said.isHub()) {
-            session.fail("a remote with hub: true is not supported yet", CloseReason.PROTOCOL_VIOLATION);
-        } else {
-            greeting = said;
-            wanted = new SubjectRules(null, said.denied());
-            origin = said.cluster().isEmpty() ? said.server() + "/" + session.id() : said.cluster();
-            return new ClientOp.Connect(LeafJson.credentials(connect.json()));
-        }
-        return null;
-    }
-
-    /** The other side is known, and so is the account. */
-    void admitted() {
+    /** The account is known: starts to exchange interest. */
+    void establish() {
         String account = client.account();
-        if (setup.authenticator().isSystemAccount(account)) {
-            session.fail("leaf nodes of the system account are not supported yet", CloseReason.PROTOCOL_VIOLATION);
-            return;
-        }
-        setup.sessions().replaceLeaf(session, this);
         LOG.info("{} - Leafnode connection created for account: {}", session, account);
-        session.sendInfo(true);
-        begin(account);
-    }
-
-    private void begin(String account) {
         speaker.say(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
         feed = new InterestFeed(setup.router().interestOf(account, origin()), this::mayHearOf, speaker, output, loop);
+    }
+
+    boolean isEstablished() {
+        return feed != null;
     }
 
     /** What the other side listened to is over. */
@@ -255,19 +173,17 @@ final class LeafConnection implements Leaf, Publisher {
         return OWN_SUBJECTS.stream().anyMatch(subject::startsWith);
     }
 
-    private void listen(ClientOp.Interest interest) {
+    void listen(ClientOp.Interest interest) {
         String account = client.account();
         String subject = interest.subject();
         if (subject.equals(setup.sessions().loopSubject(account))) {
-            if (visit != null) {
-                visit.pauseLong();
-            }
+            session.onLastingError();
             session.fail(
                     "Loop detected for leafnode account=" + Speaker.quoted(account)
                             + ". Delaying attempt to reconnect for 30s",
                     CloseReason.PROTOCOL_VIOLATION);
         } else if (interest.count() > 0 && !mayListen(subject)) {
-            refuse(
+            session.onPermissionViolation(
                     "Permissions Violation for Subscription to " + Speaker.quoted(subject),
                     "Subscription Violation on " + Speaker.quoted(subject));
         } else if (interest.count() > 0 && !client.maySubscribeMore(theirs.size())) {
@@ -285,13 +201,6 @@ final class LeafConnection implements Leaf, Publisher {
         }
     }
 
-    /** A leaf should have known what it may do; a hub needn't know what this side doesn't want. */
-    private void refuse(String text, String logged) {
-        if (visit == null) {
-            session.fail(text, logged + " - Check other side configuration", CloseReason.PROTOCOL_VIOLATION);
-        }
-    }
-
     /** Whether the subscription is taken. Of what a wildcard covers, only the permitted part is delivered. */
     private boolean mayListen(String subject) {
         return subject.startsWith(LOOPS)
@@ -302,7 +211,7 @@ final class LeafConnection implements Leaf, Publisher {
 
     // --- messages
 
-    private void publish(ClientOp.Routed routed) {
+    void publish(ClientOp.Routed routed) {
         ClientOp.Publish message = routed.message();
         session.stats().in(message.headers().size() + message.payload().size());
         String subject = message.subject();
@@ -331,7 +240,7 @@ final class LeafConnection implements Leaf, Publisher {
     }
 
     private void refusePublish(String subject) {
-        refuse(
+        session.onPermissionViolation(
                 "Permissions Violation for Publish to " + Speaker.quoted(subject),
                 "Publish Violation on " + Speaker.quoted(subject));
     }

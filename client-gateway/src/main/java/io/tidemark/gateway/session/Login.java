@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /** Decides whether a client may come in, and later whether it may stay: other settings may hold then. Owned by its event loop. */
 final class Login {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final int MAX_PROTOCOL = 1;
 
-    private final ClientSession session;
+    private final Session session;
     private final Admission admission;
     private final KnownClient client;
     private final GatewayLoop loop;
@@ -29,7 +29,7 @@ final class Login {
     private boolean isCounted;
     private String calloutJwt = "";
 
-    Login(ClientSession session, Admission admission, KnownClient client, GatewayLoop loop, SessionSetup setup) {
+    Login(Session session, Admission admission, KnownClient client, GatewayLoop loop, SessionSetup setup) {
         this.session = session;
         this.admission = admission;
         this.client = client;

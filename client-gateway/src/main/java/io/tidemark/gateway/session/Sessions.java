@@ -29,10 +29,10 @@ public final class Sessions {
 
     private final Map<Long, ClientSession> open = new ConcurrentHashMap<>();
     /** Connections of leaf nodes: they aren't clients. */
-    private final Map<Long, ClientSession> leafs = new ConcurrentHashMap<>();
+    private final Map<Long, LeafSession> leafs = new ConcurrentHashMap<>();
 
     /** Sessions that have ended, and whose output is still being written. */
-    private final Set<ClientSession> draining = ConcurrentHashMap.newKeySet();
+    private final Set<Session> draining = ConcurrentHashMap.newKeySet();
 
     private final AccountConnections byAccount = new AccountConnections();
     private final Deque<SessionInfo> closed = new ArrayDeque<>();
@@ -73,7 +73,7 @@ public final class Sessions {
 
     /** Tells the clients that can hear it what INFO says now. */
     public void announceInfo() {
-        open.values().forEach(ClientSession::announceInfo);
+        open.values().forEach(Session::announceInfo);
     }
 
     /** The connections by account. */
@@ -85,11 +85,15 @@ public final class Sessions {
         return lastId.incrementAndGet();
     }
 
-    void add(ClientSession session) {
-        (session.leaf() == null ? open : leafs).put(session.id(), session);
+    void add(Session session) {
+        if (session instanceof LeafSession leaf) {
+            leafs.put(session.id(), leaf);
+        } else {
+            open.put(session.id(), (ClientSession) session);
+        }
     }
 
-    void remove(ClientSession session, SessionInfo last, CloseReason reason) {
+    void remove(Session session, SessionInfo last, CloseReason reason) {
         if (leafs.remove(session.id()) != null || open.remove(session.id()) == null) {
             return;
         }
@@ -111,11 +115,11 @@ public final class Sessions {
         }
     }
 
-    void draining(ClientSession session) {
+    void draining(Session session) {
         draining.add(session);
     }
 
-    void drained(ClientSession session) {
+    void drained(Session session) {
         draining.remove(session);
     }
 
@@ -139,10 +143,11 @@ public final class Sessions {
     /** The leaf node connections, in no order. */
     public List<LeafInfo> leafs() {
         List<LeafInfo> all = new ArrayList<>();
-        for (ClientSession session : leafs.values()) {
-            LeafConnection leaf = session.leaf();
-            if (leaf != null && !leaf.server().isEmpty()) {
-                all.add(new LeafInfo(session.describe(), leaf.server(), leaf.isSpoke(), leaf.listensTo()));
+        for (LeafSession session : leafs.values()) {
+            LeafConnection leaf = session.leaf;
+            if (!leaf.server().isEmpty()) {
+                all.add(new LeafInfo(
+                        session.describe(), leaf.server(), session instanceof OutboundLeafSession, leaf.listensTo()));
             }
         }
         return all;
@@ -151,16 +156,14 @@ public final class Sessions {
     /** How many {@link #leafs()} would list. */
     public long leafCount() {
         return leafs.values().stream()
-                .map(ClientSession::leaf)
-                .filter(leaf -> leaf != null && !leaf.server().isEmpty())
+                .filter(session -> !session.leaf.server().isEmpty())
                 .count();
     }
 
     /** A server that comes again has lost the connection that it had: this side may not have noticed. */
-    void replaceLeaf(ClientSession session, LeafConnection leaf) {
-        for (ClientSession other : leafs.values()) {
-            LeafConnection former = other.leaf();
-            if (other != session && former != null && former.isSameAs(leaf)) {
+    void replaceLeaf(LeafSession session) {
+        for (LeafSession other : leafs.values()) {
+            if (other != session && other.leaf.isSameAs(session.leaf)) {
                 LOG.warn("{} - Replacing connection from same server", session);
                 other.close(CloseReason.DUPLICATE_LEAF);
             }
@@ -181,7 +184,7 @@ public final class Sessions {
         long messagesOut = closedMessagesOut.sum();
         long bytesOut = closedBytesOut.sum();
         long stalls = closedStalls.sum();
-        for (ClientSession session : open.values()) {
+        for (Session session : open.values()) {
             SessionStats stats = session.stats();
             messagesIn += stats.messagesIn;
             bytesIn += stats.bytesIn;
@@ -201,12 +204,12 @@ public final class Sessions {
 
     /** The open one of that number. */
     public Optional<SessionInfo> find(long id) {
-        return Optional.ofNullable(open.get(id)).map(ClientSession::describe);
+        return Optional.ofNullable(open.get(id)).map(Session::describe);
     }
 
     /** The user of the open session with that number. */
     public Optional<User> user(long id) {
-        return Optional.ofNullable(open.get(id)).map(ClientSession::user);
+        return Optional.ofNullable(open.get(id)).map(Session::user);
     }
 
     /** The newest closed ones, oldest first. */
@@ -218,7 +221,7 @@ public final class Sessions {
 
     /** Closes one without a word; false where it isn't there. */
     public boolean kick(long id) {
-        ClientSession session = open.getOrDefault(id, leafs.get(id));
+        Session session = leafs.containsKey(id) ? leafs.get(id) : open.get(id);
         if (session == null) {
             return false;
         }
@@ -231,16 +234,16 @@ public final class Sessions {
      * where all keep up: then links, streams or subscriptions hold the memory, and closing a client would free none.
      */
     boolean closeFullest(Runnable done) {
-        Optional<ClientSession> fullest = Stream.concat(all().stream(), draining.stream())
+        Optional<Session> fullest = Stream.concat(all().stream(), draining.stream())
                 .filter(session -> session.heldBytes() > KEEPS_UP_BYTES)
-                .max(Comparator.comparingLong(ClientSession::heldBytes));
+                .max(Comparator.comparingLong(Session::heldBytes));
         fullest.ifPresent(session -> session.closeToMakeRoom(done));
         return fullest.isPresent();
     }
 
     /** Clients first, then leaf nodes. */
-    Collection<ClientSession> all() {
-        List<ClientSession> all = new ArrayList<>(open.values());
+    Collection<Session> all() {
+        List<Session> all = new ArrayList<>(open.values());
         all.addAll(leafs.values());
         return all;
     }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** Says to one client what the server itself has to say: everything but messages. Owned by its event loop. */
 final class Speaker {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
     private final SessionOutput output;
     private final Consumer<SessionOutput.Fill> onFill;

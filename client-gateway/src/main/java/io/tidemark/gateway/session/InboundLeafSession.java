@@ -1,0 +1,60 @@
+package io.tidemark.gateway.session;
+
+import io.netty.channel.Channel;
+import io.tidemark.gateway.access.SubjectRules;
+import io.tidemark.gateway.json.LeafJson;
+import io.tidemark.gateway.wire.ClientOp;
+import io.tidemark.gateway.wire.LeafGreeting;
+import org.jspecify.annotations.Nullable;
+
+/** A connection that a leaf node has opened to this node, its hub. */
+final class InboundLeafSession extends LeafSession {
+    InboundLeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
+        super(channel, loop, setup, doorway);
+    }
+
+    @Override
+    @Nullable
+    ClientOp onConnect(ClientOp.Connect connect) {
+        LeafGreeting said = LeafJson.read(connect.json()).orElse(null);
+        String cluster = setup.sessions().info().cluster().name();
+        if (said == null) {
+            close(CloseReason.PROTOCOL_VIOLATION);
+        } else if (!said.language().isEmpty()) {
+            fail("attempted to connect to leaf node port", CloseReason.WRONG_PORT);
+        } else if (said.cluster().contains(" ")) {
+            fail("cluster name cannot contain spaces or tabs", CloseReason.PROTOCOL_VIOLATION);
+        } else if (!cluster.isEmpty() && said.cluster().equals(cluster)) {
+            fail("remote leafnode has same cluster name", CloseReason.CLUSTER_NAMES_IDENTICAL);
+        } else if (said.isHub()) {
+            fail("a remote with hub: true is not supported yet", CloseReason.PROTOCOL_VIOLATION);
+        } else {
+            String origin = said.cluster().isEmpty() ? said.server() + "/" + id() : said.cluster();
+            leaf.identified(said, origin, new SubjectRules(null, said.denied()));
+            return new ClientOp.Connect(LeafJson.credentials(connect.json()));
+        }
+        return null;
+    }
+
+    /** A hub needs nothing from a leaf node's INFO. */
+    @Override
+    void onInfo(ClientOp.Info info) {}
+
+    @Override
+    void admitted() {
+        super.admitted();
+        if (setup.authenticator().isSystemAccount(client.account())) {
+            fail("leaf nodes of the system account are not supported yet", CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
+        setup.sessions().replaceLeaf(this);
+        sendInfo(true);
+        leaf.establish();
+    }
+
+    /** The leaf node was told its permissions in INFO. */
+    @Override
+    void onPermissionViolation(String error, String logged) {
+        fail(error, logged + " - Check other side configuration", CloseReason.PROTOCOL_VIOLATION);
+    }
+}

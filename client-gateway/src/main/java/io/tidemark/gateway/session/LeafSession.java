@@ -1,0 +1,72 @@
+package io.tidemark.gateway.session;
+
+import io.netty.channel.Channel;
+import io.tidemark.gateway.wire.ClientOp;
+import io.tidemark.gateway.wire.ServerInfo;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leaf node connection in either direction. The subclasses do the handshake; after it, the {@link LeafConnection} exchanges
+ * interest and messages. Owned by its event loop.
+ */
+abstract sealed class LeafSession extends Session permits InboundLeafSession, OutboundLeafSession {
+    private static final Logger LOG = LoggerFactory.getLogger(LeafSession.class);
+    /** Errors that the next connection attempt would get again. */
+    private static final List<String> LASTING_ERRORS =
+            List.of("Loop detected", "same cluster name", "Permissions Violation");
+
+    final LeafConnection leaf;
+
+    LeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
+        super(channel, loop, setup, doorway);
+        leaf = new LeafConnection(this, client, publishing, speaker, output, loop, setup);
+    }
+
+    /** Handles the other server's CONNECT. Returns the CONNECT to authenticate as a client's, or null. */
+    abstract @Nullable ClientOp onConnect(ClientOp.Connect connect);
+
+    abstract void onInfo(ClientOp.Info info);
+
+    /** The other server has published or subscribed without permission. */
+    abstract void onPermissionViolation(String error, String logged);
+
+    /** The connection fails for a cause that a quick reconnect wouldn't cure. */
+    void onLastingError() {}
+
+    @Override
+    final @Nullable ClientOp intercept(ClientOp op) {
+        if (op instanceof ClientOp.Connect connect) {
+            return onConnect(connect);
+        } else if (op instanceof ClientOp.Info info) {
+            onInfo(info);
+        } else if (!leaf.isEstablished() && (op instanceof ClientOp.Routed || op instanceof ClientOp.Interest)) {
+            fail("the link hasn't begun", CloseReason.PROTOCOL_VIOLATION);
+        } else if (op instanceof ClientOp.Routed routed) {
+            leaf.publish(routed);
+        } else if (op instanceof ClientOp.Interest interest) {
+            leaf.listen(interest);
+        } else if (op instanceof ClientOp.Refused refused) {
+            LOG.error("{} - Leafnode Error {}", this, refused.why());
+            if (LASTING_ERRORS.stream().anyMatch(refused.why()::contains)) {
+                onLastingError();
+            }
+            close(CloseReason.PROTOCOL_VIOLATION);
+        } else {
+            return op;
+        }
+        return null;
+    }
+
+    @Override
+    final void writeInfo(ServerInfo info) {
+        leaf.sendInfo(info);
+    }
+
+    @Override
+    final void onClosed() {
+        leaf.ended();
+    }
+}

@@ -1,0 +1,562 @@
+package io.tidemark.gateway.session;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.session.SessionOutput.Fill;
+import io.tidemark.gateway.session.SessionOutput.News;
+import io.tidemark.gateway.subject.Burst;
+import io.tidemark.gateway.subject.Congestion;
+import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.MessageTrace;
+import io.tidemark.gateway.subject.Receiver;
+import io.tidemark.gateway.subject.Subscription;
+import io.tidemark.gateway.wire.ClientOp;
+import io.tidemark.gateway.wire.NatsDecoder;
+import io.tidemark.gateway.wire.ProtocolError;
+import io.tidemark.gateway.wire.ServerInfo;
+import io.tidemark.storage.Bytes;
+import io.tidemark.stream.model.MessageRun;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of a connection that clients and leaf nodes have in common: its life cycle, its input and its output. The event loop
+ * owns it. Other threads may call {@link #deliver} and read it for monitoring.
+ */
+abstract sealed class Session extends ChannelInboundHandlerAdapter implements Receiver.Forwarding
+        permits ClientSession, LeafSession {
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+    /** Servers show JWTs, and name many queue groups. */
+    private static final int LEAF_CONTROL_LINE = 64 << 10;
+
+    /** What may wait while a login is judged. Reading stops then, but what was read may unpack to a thousand times its size. */
+    private static final int BEFORE_LOGIN_BYTES = 8 << 20;
+
+    private static final int BEFORE_LOGIN_BYTES_IF_FULL = 128 << 10;
+
+    private final long id;
+    final Channel channel;
+    final GatewayLoop loop;
+    final SessionSetup setup;
+    private final NatsDecoder decoder;
+    final SessionOutput output;
+    final PingTimer pings;
+    private final Admission admission;
+    final KnownClient client;
+    private final SessionDescription description;
+    private final ProtocolTrace trace = new ProtocolTrace(this);
+    final Speaker speaker;
+    private final ReadGate gate;
+    private final SessionSubscriptions subscriptions;
+    final Publishing publishing;
+    final Login login;
+
+    private final SessionStats stats = new SessionStats();
+
+    private volatile @Nullable CloseReason closed;
+
+    private boolean toldConnectInfo;
+    private boolean decoding;
+
+    /** What the decoder holds of a message that isn't complete, and what waits for the end of the login. */
+    private volatile int unfinishedBytes;
+
+    private final HeapBudget.Meter unfinished;
+    private final Deque<ByteBuffer> unread = new ArrayDeque<>(1);
+    private final Runnable decodeUnread = this::decodeUnread;
+
+    Session(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
+        this.id = setup.sessions().nextId();
+        this.channel = channel;
+        this.loop = loop;
+        this.setup = setup;
+        output = new SessionOutput(
+                channel, loop, setup.limits(), setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
+        admission = new Admission(id, channel, loop.eventLoop(), setup, doorway);
+        decoder = admission.isOfLeafs()
+                ? NatsDecoder.ofLeafs(
+                        Math.max(LEAF_CONTROL_LINE, setup.limits().maxControlLine()),
+                        setup.limits().maxPayload())
+                : new NatsDecoder(
+                        setup.limits().maxControlLine(), setup.limits().maxPayload());
+        unfinished = setup.memory().inputs().meter();
+        client = new KnownClient(setup, loop, admission.isOfLeafs());
+        speaker = new Speaker(output, this::react, client, trace, this);
+        pings = new PingTimer(
+                loop.eventLoop(), setup, speaker::ping, () -> fail("Stale Connection", CloseReason.STALE));
+        gate = new ReadGate(channel, loop, stats);
+        subscriptions = new SessionSubscriptions(this, client, speaker, setup, loop, output);
+        publishing = new Publishing(id, this, client, speaker, gate, loop, setup.router());
+        login = new Login(this, admission, client, loop, setup);
+        description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Null before it is known. Any thread. */
+    @Nullable
+    User user() {
+        return client.user();
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    boolean cameThrough(Door door) {
+        return admission.type() == door.type();
+    }
+
+    SessionStats stats() {
+        return stats;
+    }
+
+    /** What closing it would free: bytes that wait for the client, and those of a message that it is sending. Any thread. */
+    long heldBytes() {
+        return output.pendingBytes() + unfinishedBytes;
+    }
+
+    /** Any thread. */
+    boolean belongsTo(String account) {
+        return client.account().equals(account);
+    }
+
+    // --- life
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        boolean tooMany = setup.sessions().count() >= setup.limits().maxConnections();
+        setup.sessions().add(this);
+        LOG.debug("{} - Client connection created", this);
+        sendInfo(false);
+        if (tooMany) {
+            fail("maximum connections exceeded", CloseReason.TOO_MANY_CONNECTIONS);
+            return;
+        }
+        login.begin();
+        context.fireChannelActive();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        output.writable();
+        context.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        end(CloseReason.CLIENT_CLOSED);
+        output.drop();
+        setup.sessions().drained(this);
+        context.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        end(ConnectionFailure.report(this, cause));
+        channel.close();
+    }
+
+    boolean isClosed() {
+        return closed != null;
+    }
+
+    /** Says why and closes. */
+    void fail(String text, CloseReason reason) {
+        speaker.error(text);
+        close(reason);
+    }
+
+    /** The same, where the log says it in other words. */
+    void fail(String text, String logged, CloseReason reason) {
+        speaker.error(text, logged);
+        close(reason);
+    }
+
+    /** Closes without a word, after what was written before. Any thread. */
+    void close(CloseReason reason) {
+        if (!loop.eventLoop().inEventLoop()) {
+            loop.execute(() -> close(reason));
+            return;
+        }
+        if (closed != null) {
+            return;
+        }
+        boolean slow = reason == CloseReason.SLOW_CONSUMER_PENDING || reason == CloseReason.SLOW_CONSUMER_DEADLINE;
+        if (slow) {
+            LOG.info("slow consumer cid={} reason=\"{}\" pending_bytes={}", id, reason.text(), output.pendingBytes());
+        }
+        end(reason);
+        if (slow) {
+            output.drop();
+            channel.close();
+        } else {
+            setup.sessions().draining(this);
+            output.endWhenWritten(channel::close);
+            loop.schedule(channel::close, setup.limits().times().writeDeadline().toNanos());
+        }
+    }
+
+    /** Closes the connection for a shutdown, then calls {@code done}. Any thread. */
+    void dismiss(Runnable done) {
+        loop.execute(() -> {
+            close(CloseReason.SERVER_SHUTDOWN);
+            done.run();
+        });
+    }
+
+    /** Closes it as too slow, in reading or in sending; {@code done} is called when it holds nothing any more. Any thread. */
+    void closeToMakeRoom(Runnable done) {
+        loop.execute(() -> {
+            boolean isSending = unfinishedBytes > output.pendingBytes();
+            if (isSending) {
+                LOG.warn("{} - Closed for lack of memory, in the middle of a message bytes={}", this, unfinishedBytes);
+            }
+            close(isSending ? CloseReason.READ_ERROR : CloseReason.SLOW_CONSUMER_PENDING);
+            output.drop();
+            channel.close();
+            done.run();
+        });
+    }
+
+    /** Fewer connections are allowed now. Any thread. */
+    void tooMany() {
+        loop.execute(() -> fail("maximum connections exceeded", CloseReason.TOO_MANY_CONNECTIONS));
+    }
+
+    private void end(CloseReason cause) {
+        if (closed != null) {
+            return;
+        }
+        CloseReason reason = reasonToReport(cause);
+        SessionInfo last = describe(reason);
+        closed = reason;
+        LOG.debug("{} - Client connection closed: {}", this, reason.text());
+        output.shut();
+        pings.stop();
+        login.stop();
+        subscriptions.drop();
+        onClosed();
+        client.leaveAccount();
+
+        setup.sessions().remove(this, last, reason);
+        if (!decoding) {
+            decodeUnread();
+        }
+        if (login.isIn()) {
+            setup.listener().disconnected(last);
+        }
+    }
+
+    // --- reading
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        stats.lastActivityMillis = setup.wallMillis().getAsLong();
+        trace.look();
+        pings.active();
+        if (closed != null) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
+        unread.addLast(bytes((ByteBuf) message));
+        Burst.of(decodeUnread);
+        gate.heedCongestion();
+    }
+
+    private static ByteBuffer bytes(ByteBuf read) {
+        byte[] bytes = ByteBufUtil.getBytes(read);
+        read.release();
+        return ByteBuffer.wrap(bytes);
+    }
+
+    /** Stops while credentials are looked at elsewhere; {@link Login} goes on when that is done. */
+    void decodeUnread() {
+        decoding = true;
+        try {
+            while (!login.isJudged() && !unread.isEmpty()) {
+                ByteBuffer in = unread.getFirst();
+                ClientOp op = closed == null ? decoder.decode(in) : null;
+                if (op != null) {
+                    handle(op);
+                } else {
+                    unread.removeFirst();
+                }
+            }
+        } finally {
+            decoding = false;
+            countUnfinished();
+        }
+    }
+
+    private void countUnfinished() {
+        long waiting = 0;
+        for (ByteBuffer bytes : unread) {
+            waiting += bytes.capacity();
+        }
+        if (waiting > (setup.memory().isExceeded() ? BEFORE_LOGIN_BYTES_IF_FULL : BEFORE_LOGIN_BYTES)) {
+            fail("maximum data before the end of the login exceeded", CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
+        int held = closed == null ? decoder.heldBytes() + (int) waiting : 0;
+        if (held != unfinishedBytes) {
+            unfinishedBytes = held;
+            unfinished.holds(held);
+        }
+    }
+
+    /** True where the other side has said more than what is handled now. */
+    boolean hasUnread() {
+        return unread.stream().anyMatch(ByteBuffer::hasRemaining);
+    }
+
+    private void handle(ClientOp said) {
+        if (trace.isOn()) {
+            trace.in(said);
+        }
+        ClientOp op = intercept(said);
+        if ((op instanceof ClientOp.Publish || op instanceof ClientOp.Subscribe) && !login.mayAct()) {
+            return;
+        }
+        if (op instanceof ClientOp.Publish publish) {
+            stats.in(publish.headers().size() + publish.payload().size());
+            publishing.publish(publish);
+        } else if (op instanceof ClientOp.Ping) {
+            ping();
+        } else if (op instanceof ClientOp.Subscribe subscribe) {
+            subscriptions.subscribe(subscribe);
+            onSubscribed();
+        } else if (op instanceof ClientOp.Unsubscribe unsubscribe) {
+            subscriptions.unsubscribe(unsubscribe);
+        } else if (op instanceof ClientOp.Connect connect) {
+            login.connect(connect);
+        } else if (op instanceof ClientOp.Pong) {
+            stats.rttNanos = pings.pong();
+        } else if (op instanceof ClientOp.Malformed malformed) {
+            malformed(malformed.error());
+        }
+    }
+
+    private void malformed(ProtocolError error) {
+        if (!error.text().isEmpty()) {
+            speaker.error(error.text());
+        } else {
+            LOG.error("{} - {}", this, error.reason());
+        }
+        close(CloseReason.of(error.reason()));
+    }
+
+    /**
+     * A client that has the answer has all that was published before another client's ping was answered: it was written here
+     * before that one was.
+     */
+    private void ping() {
+        speaker.pong();
+        if (login.isIn() && !toldConnectInfo && client.options().protocol() >= 1) {
+            toldConnectInfo = true;
+            sendInfo(true);
+        }
+    }
+
+    // --- what its login changes
+
+    ReadGate gate() {
+        return gate;
+    }
+
+    SessionSubscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    /** Before it has said who it is, only that is read. */
+    void credentialsNeeded() {
+        decoder.credentialsNeeded(true);
+    }
+
+    /** It acts for a user now, or other bounds hold for that one. */
+    void userKnown() {
+        decoder.maxPayload(client.maxPayload());
+        decoder.credentialsNeeded(false);
+        pings.start();
+    }
+
+    /** Its CONNECT was right. */
+    void admitted() {
+        pings.loggedIn();
+        decoder.headersAllowed(client.options().delivery().headers());
+        speaker.ok();
+    }
+
+    /** Other settings hold; {@code judges}: the client may not stay by them, or may do something else. Any thread. */
+    void settingsChanged(boolean judges) {
+        loop.execute(() -> {
+            decoder.maxControlLine(setup.limits().maxControlLine());
+            if (judges) {
+                login.judgeAgain();
+            } else if (client.user() != null) {
+                decoder.maxPayload(client.maxPayload());
+            }
+        });
+    }
+
+    /** Tells the client what INFO says now, if it can hear it. Any thread. */
+    void announceInfo() {
+        loop.execute(() -> {
+            if (closed == null && login.isIn() && client.options().protocol() >= 1) {
+                sendInfo(false);
+            }
+        });
+    }
+
+    void sendInfo(boolean connectInfo) {
+        String account = client.account();
+        ServerInfo info = admission
+                .info(client.user() == null ? setup.limits().maxPayload() : client.maxPayload())
+                .forClient(new ServerInfo.Client(
+                        id,
+                        description.address(),
+                        connectInfo,
+                        account,
+                        setup.authenticator().isSystemAccount(account)));
+        writeInfo(info);
+    }
+
+    // --- differences between clients and leaf nodes
+
+    abstract void writeInfo(ServerInfo info);
+
+    /** Handles an operation that only this kind of session knows. Returns the operation to handle as usual, or null. */
+    @Nullable
+    ClientOp intercept(ClientOp op) {
+        return op;
+    }
+
+    void onSubscribed() {}
+
+    /** Called once, while the session still belongs to its account. */
+    void onClosed() {}
+
+    CloseReason reasonToReport(CloseReason cause) {
+        return cause;
+    }
+
+    /** Takes a message that can't be written any more. Returns false if the message is dropped. Any thread. */
+    boolean keepUndelivered(Subscription subscription, String to, Message message) {
+        return false;
+    }
+
+    // --- receiving
+
+    @Override
+    public boolean maySee(Subscription subscription, String subject) {
+        return client.maySee(subscription, subject);
+    }
+
+    @Override
+    public MessageTrace.Connection connection() {
+        return new MessageTrace.Connection(
+                MessageTrace.Kind.CLIENT, id, client.options().software().name());
+    }
+
+    @Override
+    public boolean wantsEcho() {
+        return client.options().delivery().echo();
+    }
+
+    @Override
+    public boolean deliver(Subscription subscription, String to, Message message) {
+        Bytes headers = client.options().delivery().headers() ? message.headers() : Bytes.EMPTY;
+        int size = headers.size() + message.payload().size();
+        Fill fill;
+        News news;
+        boolean last;
+        synchronized (output) {
+            if (output.isShut() || !subscription.count()) {
+                return keepUndelivered(subscription, to, message);
+            }
+            fill = output.message(message, subscription.sid(), headers);
+            news = output.news();
+            last = subscription.isOver();
+            stats.out(size);
+            client.replies().delivered(message.reply());
+        }
+        if (trace.isOn()) {
+            trace.out(subscription, message, headers);
+        }
+        loop.flushSoon(output, news);
+        if (last) {
+            loop.execute(() -> subscriptions.forget(subscription));
+        }
+        react(fill);
+        return true;
+    }
+
+    /** Takes none where each message has to be looked at. */
+    @Override
+    public void take(Subscription subscription, MessageRun run) {
+        if (trace.isOn()
+                || client.replies() != Replies.NONE
+                || !client.options().delivery().headers()) {
+            return;
+        }
+        Fill fill = Fill.FINE;
+        News news = News.NONE;
+        synchronized (output) {
+            long before = subscription.delivered();
+            while (!output.isShut() && !subscription.isOver() && subscription.max() == 0 && run.next()) {
+                subscription.count();
+                fill = output.message(run, subscription.sid());
+                stats.out(run.headers().size() + run.payload().size());
+            }
+            if (subscription.delivered() > before) {
+                news = output.news();
+            }
+        }
+        loop.flushSoon(output, news);
+        react(fill);
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return output.hasRoom();
+    }
+
+    private void react(Fill fill) {
+        switch (fill) {
+            case FINE -> {}
+            case NEARLY_FULL -> Congestion.slow();
+            case OVERFLOWN -> close(CloseReason.SLOW_CONSUMER_PENDING);
+        }
+    }
+
+    // --- monitoring
+
+    /** As it is now, from any thread: what changes meanwhile may be a little old. */
+    SessionInfo describe() {
+        return description.describe(null);
+    }
+
+    /** As it was at its end. */
+    SessionInfo describe(CloseReason reason) {
+        return description.describe(reason);
+    }
+
+    /** As log lines begin: where from, which connection, and for whom. */
+    @Override
+    public String toString() {
+        return description.toString();
+    }
+}
