@@ -11,6 +11,7 @@ import io.tidemark.raft.Leadership.Role;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ratis.ProposedEntry.Proposal;
+import io.tidemark.raft.ratis.ReplicaState.Event;
 import io.tidemark.raft.ratis.audit.ReplicaAudit;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.GroupStore;
@@ -62,6 +63,7 @@ final class RatisGroup<C extends Command, R, E>
     private final GroupStore store;
     private final ProposalQueue<C, R> queue;
     private final TermRounds rounds = new TermRounds(this);
+    private volatile ReplicaState state = ReplicaState.RUNNING;
     private final Retry retry = new Retry();
     private final Backlog backlog = new Backlog();
     private final MemberHealth health = new MemberHealth(System.nanoTime());
@@ -73,8 +75,7 @@ final class RatisGroup<C extends Command, R, E>
 
     private volatile GroupStateMachine<C, R, E> machine;
     private volatile @Nullable Division division;
-    private volatile @Nullable Throwable failure;
-    private volatile boolean stopped;
+
     private volatile long readyTerm = -1;
     private volatile long leaderSinceNanos;
     private volatile @Nullable RangeFetch fetch;
@@ -84,9 +85,6 @@ final class RatisGroup<C extends Command, R, E>
     private volatile boolean joinedEmpty;
     private volatile boolean knowsTheTime;
     private volatile long beganEmptyUntilNanos = System.nanoTime();
-
-    /** A voter by a committed configuration, which Ratis never let begin. */
-    private volatile boolean heldBack;
 
     /** What the listener was told last; guarded by the machine's lock. */
     private volatile Leadership told = new Leadership(Role.FOLLOWER, -1, null);
@@ -131,13 +129,13 @@ final class RatisGroup<C extends Command, R, E>
 
     @Override
     public Leadership leadership() {
-        Division current = stopped || failure != null ? null : division();
+        Division current = state.isStopped() || state.hasFailed() ? null : division();
         if (current == null) {
             return new Leadership(Role.DOWN, 0, null);
         }
         DivisionInfo info = current.getInfo();
-        LifeCycle.State state = info.getLifeCycleState();
-        if (state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION) {
+        LifeCycle.State phase = info.getLifeCycleState();
+        if (phase.isClosingOrClosed() || phase == LifeCycle.State.EXCEPTION) {
             return new Leadership(Role.DOWN, info.getCurrentTerm(), null);
         }
         boolean leads = info.isLeader();
@@ -317,7 +315,7 @@ final class RatisGroup<C extends Command, R, E>
 
     private @Nullable Division division() {
         Division current = division;
-        if (current == null && !stopped) {
+        if (current == null && !state.isStopped()) {
             current = host.calls().division(spec.id());
             division = current;
         }
@@ -432,10 +430,12 @@ final class RatisGroup<C extends Command, R, E>
             return;
         }
         String self = host.self().toString();
-        heldBack = current.getRaftConf().getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()
-                && Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                        .flatMap(role -> current.getRaftConf().getCurrentPeers(role).stream())
-                        .anyMatch(peer -> peer.getId().toString().equals(self));
+        boolean heldBack =
+                current.getRaftConf().getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()
+                        && Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                                .flatMap(role -> current.getRaftConf().getCurrentPeers(role).stream())
+                                .anyMatch(peer -> peer.getId().toString().equals(self));
+        on(heldBack ? Event.HELD_BACK_BY_RATIS : Event.RELEASED);
         if (heldBack) {
             host.healing().reopen(this);
         }
@@ -449,9 +449,9 @@ final class RatisGroup<C extends Command, R, E>
         if (cause instanceof IOException) {
             host.healing().logFailed(this);
         }
-        if (failure == null) {
+        if (!state.hasFailed()) {
             host.healing().failed(this, cause); // Before anybody finds the member down, and opens it again.
-            failure = cause;
+            on(Event.FAILURE);
             LOG.error("replica stopped group={} name={}", id(), name(), cause);
             later(() -> {
                 synchronized (machine.lock()) {
@@ -524,7 +524,7 @@ final class RatisGroup<C extends Command, R, E>
 
     /** Whether the member has stopped for an error, and hasn't caught up since. */
     boolean hasFailed() {
-        return failure != null || (backlog.hasEverFailed() && !hasCaughtUp());
+        return state.hasFailed() || (backlog.hasEverFailed() && !hasCaughtUp());
     }
 
     boolean hasCaughtUp() {
@@ -568,7 +568,7 @@ final class RatisGroup<C extends Command, R, E>
 
     /** The member is closed: what waits is refused. */
     void stop() {
-        stopped = true;
+        on(Event.STOP);
         host.audit().remove(audit);
         division = null;
         RangeFetch running = fetch;
@@ -581,13 +581,13 @@ final class RatisGroup<C extends Command, R, E>
     /** A new state machine for a division that is opened again. */
     void renew() {
         division = null;
-        failure = null;
+        on(Event.REOPEN);
         RangeFetch running = fetch;
         if (running != null) {
             running.cancel("the member begins anew");
         }
         fetch = null;
-        heldBack = false;
+
         readyTerm = -1;
         machine = new GroupStateMachine<>(spec, store, this);
     }
@@ -620,13 +620,17 @@ final class RatisGroup<C extends Command, R, E>
 
     /** Only a division that is closed and opened again goes on. */
     boolean isStuck() {
-        return heldBack || isInstallForgotten();
+        return state == ReplicaState.HELD_BACK || isInstallForgotten();
     }
 
     /** The content was switched, and the leader that asked for it is gone before Ratis took notice. */
     private boolean isInstallForgotten() {
         RangeFetch running = fetch;
         return running != null && running.isForgotten();
+    }
+
+    private synchronized void on(Event event) {
+        state = state.after(event);
     }
 
     private void pump() {

@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis.transport;
 
+import io.tidemark.raft.ratis.transport.FollowerState.Event;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,8 +92,7 @@ final class FollowerFeed extends LogAppenderBase {
     private int generation;
     private int failures;
 
-    /** Since the last failure: before, nothing but a heartbeat is sent, and no entries for nobody. */
-    private volatile boolean heard;
+    private volatile FollowerState state = FollowerState.PROBE;
 
     private boolean installAsked;
 
@@ -233,7 +233,7 @@ final class FollowerFeed extends LogAppenderBase {
 
     /** The follower lacks no entry, and knows what is committed. */
     private boolean isPulseEnough() {
-        if (!isRunning() || !heard || heartbeatAsked || heartbeatUnderWay || pulseUnderWay) {
+        if (!isRunning() || state == FollowerState.PROBE || heartbeatAsked || heartbeatUnderWay || pulseUnderWay) {
             return false;
         }
         long next = getRaftLog().getNextIndex();
@@ -319,13 +319,13 @@ final class FollowerFeed extends LogAppenderBase {
 
     /** False where nothing is to be sent now. */
     private boolean sendNext() throws RaftLogIOException {
-        boolean probes = !heard && !heartbeatUnderWay;
+        boolean probes = state == FollowerState.PROBE && !heartbeatUnderWay;
         boolean due = probes || getHeartbeatWaitTimeMs() <= 0;
         if (!due && !hasAppendEntries()) {
             return false;
         }
-        boolean installs = installs();
-        if (!due && (installs || !heard || underWay.size() >= WINDOW || !link.isWritable())) {
+        on(installs() ? Event.SNAPSHOT_NEEDED : Event.NO_SNAPSHOT_NEEDED);
+        if (!due && (state != FollowerState.REPLICATE || underWay.size() >= WINDOW || !link.isWritable())) {
             return false;
         }
         if (due) {
@@ -346,6 +346,12 @@ final class FollowerFeed extends LogAppenderBase {
             send(next);
         }
         return next != null;
+    }
+
+    /** In the lane. */
+    private void on(Event event) {
+        FollowerState next = state.after(event);
+        state = next;
     }
 
     private boolean isHeldBack() throws RaftLogIOException {
@@ -465,7 +471,7 @@ final class FollowerFeed extends LogAppenderBase {
         } else if (current) {
             underWay.remove(sent);
         }
-        heard = true;
+        on(Event.ANSWERED);
         getFollower().updateLastRespondedAppendEntriesSendTime(sent.at());
         getFollower().updateLastRpcResponseTime();
         switch (answer.result()) {
@@ -547,7 +553,7 @@ final class FollowerFeed extends LogAppenderBase {
         LOG.debug("{}: not appended, failures={} cause={}", this, failures, reason);
         Sent first = underWay.peekFirst();
         forget();
-        heard = false;
+        on(Event.REQUEST_FAILED);
         if (first != null) {
             getFollower().computeNextIndex(getNextIndexForError(first.firstIndex()));
         }
@@ -622,7 +628,7 @@ final class FollowerFeed extends LogAppenderBase {
         boolean mayLackSeed = getFollower().getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
                 && getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
                 && !Member.machineOf(getServer()).beganEmpty();
-        return mayLackSeed && heard ? later(first, 1) : first;
+        return mayLackSeed && state != FollowerState.PROBE ? later(first, 1) : first;
     }
 
     /**
