@@ -151,7 +151,7 @@ final class Lifecycle {
             memory.awaitClosing(exitStatus);
             return;
         }
-        memory.clear(node, lack, this::isEndWanted);
+        memory.clear(node::abandon, lack, this::isEndWanted);
         exitStatus.complete(isEndWanted() ? 0 : START_AGAIN);
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
@@ -89,7 +90,7 @@ final class MemoryWatch {
     }
 
     /** Closes the node, and returns when the next one has as many threads as it had, or isn't wanted any more. */
-    void clear(Node node, String lack, BooleanSupplier isEndWanted) {
+    void clear(BiConsumer<String, Runnable> abandonNode, String lack, BooleanSupplier isEndWanted) {
         String trouble = "Memory has run out (" + lack + "): this node starts again";
         if (isTooOften()) {
             giveUp("Memory has run out again and again (" + lack + ")");
@@ -100,7 +101,7 @@ final class MemoryWatch {
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         endUnlessSoon(closed);
         try {
-            node.abandon(trouble, () -> {
+            abandonNode.accept(trouble, () -> {
                 closed.complete(true);
                 awaitThreads(threads, isEndWanted);
             });

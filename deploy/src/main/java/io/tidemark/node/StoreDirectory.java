@@ -8,7 +8,6 @@ import io.tidemark.storage.DurableFiles;
 import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.RocksStore;
-import io.tidemark.stream.state.ConsumerTables;
 import io.tidemark.stream.state.StreamTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +118,7 @@ record StoreDirectory(Path root) {
 
     static List<Table> tables() {
         List<Table> tables = new ArrayList<>(StreamTables.MESSAGE_TABLES);
-        tables.add(ConsumerTables.CONSUMERS);
+        tables.add(StreamTables.CONSUMERS);
         tables.add(MetaTables.META);
         tables.add(RaftTables.GROUP_STATE);
         return tables.stream().distinct().toList();

@@ -95,12 +95,12 @@ class MemoryWatchTest {
     @Test
     void theFourthShortageInARowEndsTheProcess() {
         for (int i = 0; i < 3; i++) {
-            memory.clear(start(), NO_THREAD, () -> false);
+            memory.clear(start()::abandon, NO_THREAD, () -> false);
         }
         assertThat(ended).isEmpty();
 
         try (Node node = start()) {
-            memory.clear(node, NO_THREAD, () -> false);
+            memory.clear(node::abandon, NO_THREAD, () -> false);
         }
 
         assertThat(ended).containsExactly(FatalErrors.EXIT_STATUS);

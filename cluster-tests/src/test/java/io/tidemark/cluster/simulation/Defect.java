@@ -32,7 +32,6 @@ import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
 import io.tidemark.stream.leader.WantedStream;
 import io.tidemark.stream.model.WantedConsumers;
-import io.tidemark.stream.state.ConsumerTables;
 import io.tidemark.stream.state.StreamTables;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -253,7 +252,7 @@ enum Defect {
 
     private static final List<Table> TABLES = Stream.concat(
                     StreamTables.MESSAGE_TABLES.stream(),
-                    Stream.of(ConsumerTables.CONSUMERS, MetaTables.META, RaftTables.GROUP_STATE))
+                    Stream.of(StreamTables.CONSUMERS, MetaTables.META, RaftTables.GROUP_STATE))
             .toList();
 
     private final String sentence;

@@ -20,7 +20,7 @@ public final class ConsumerReader {
 
     /** The highest meta revision that a consumer command carried; 0 before the first. */
     public long revision() {
-        Bytes value = reads.get(ConsumerTables.CONSUMERS, ConsumerTables.revisionKey(stream));
+        Bytes value = reads.get(StreamTables.CONSUMERS, ConsumerTables.revisionKey(stream));
         return value == null ? 0 : new io.tidemark.storage.BytesReader(value).i64();
     }
 
@@ -35,7 +35,7 @@ public final class ConsumerReader {
         Bytes end = prefix.prefixEnd();
         Bytes from = prefix;
         while (from != null) {
-            try (Cursor cursor = reads.scan(ConsumerTables.CONSUMERS, from, end)) {
+            try (Cursor cursor = reads.scan(StreamTables.CONSUMERS, from, end)) {
                 if (!cursor.next()) {
                     return ids;
                 }
@@ -61,8 +61,8 @@ public final class ConsumerReader {
     /** As {@link #find}, with nothing pending: {@link #unsettled} counts that. */
     public @Nullable ConsumerSnapshot outline(String id) {
         Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
-        Bytes definition = reads.get(ConsumerTables.CONSUMERS, ConsumerTables.definitionKey(prefix));
-        Bytes position = reads.get(ConsumerTables.CONSUMERS, ConsumerTables.positionKey(prefix));
+        Bytes definition = reads.get(StreamTables.CONSUMERS, ConsumerTables.definitionKey(prefix));
+        Bytes position = reads.get(StreamTables.CONSUMERS, ConsumerTables.positionKey(prefix));
         return definition == null || position == null
                 ? null
                 : snapshot(id, ConsumerTables.definition(definition), ConsumerTables.position(position), List.of());
@@ -74,7 +74,7 @@ public final class ConsumerReader {
         Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
         Bytes row = position.floorStream() >= last
                 ? null
-                : reads.get(ConsumerTables.CONSUMERS, ConsumerTables.positionKey(prefix));
+                : reads.get(StreamTables.CONSUMERS, ConsumerTables.positionKey(prefix));
         if (row == null) {
             return Unsettled.NONE;
         }
@@ -90,7 +90,7 @@ public final class ConsumerReader {
             return sum;
         }
         Bytes from = ConsumerTables.pendingKey(prefix, SequenceMap.firstOf(first));
-        try (Cursor rows = reads.scan(ConsumerTables.CONSUMERS, from, ConsumerTables.pendingKey(prefix, last + 1))) {
+        try (Cursor rows = reads.scan(StreamTables.CONSUMERS, from, ConsumerTables.pendingKey(prefix, last + 1))) {
             while (rows.next()) {
                 sum = sum.plus(
                         PendingPages.count(ConsumerTables.firstSequenceOf(rows.key()), rows.value(), first, last));
@@ -113,7 +113,7 @@ public final class ConsumerReader {
 
     private List<ConsumerSnapshot> read(Bytes prefix) {
         List<ConsumerSnapshot> found = new ArrayList<>();
-        try (Cursor cursor = reads.scan(ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd())) {
+        try (Cursor cursor = reads.scan(StreamTables.CONSUMERS, prefix, prefix.prefixEnd())) {
             boolean more = cursor.next();
             while (more) {
                 ConsumerDefinition definition = ConsumerTables.definition(cursor.value());

@@ -444,7 +444,7 @@ final class ConsumerState {
         pending.save(prefix, batch);
         boolean isCounted = hasPending() && rules.get().isAtLeast(Rules.FORMAT_6);
         batch.put(
-                ConsumerTables.CONSUMERS,
+                StreamTables.CONSUMERS,
                 ConsumerTables.positionKey(prefix),
                 ConsumerTables.encode(
                         new ConsumerPosition(
@@ -461,7 +461,7 @@ final class ConsumerState {
     }
 
     void saveDefinition(WriteBatch batch) {
-        batch.put(ConsumerTables.CONSUMERS, ConsumerTables.definitionKey(prefix), ConsumerTables.encode(definition));
+        batch.put(StreamTables.CONSUMERS, ConsumerTables.definitionKey(prefix), ConsumerTables.encode(definition));
     }
 
     /** True where deliveries aren't recorded one by one. */

@@ -3,7 +3,6 @@ package io.tidemark.stream.state;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
-import io.tidemark.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Values begin with a version byte; numbers are varints.
  */
 public final class ConsumerTables {
-    public static final Table CONSUMERS = new Table("consumers", Table.Values.SMALL);
 
     static final int DEFINITION = 0;
     static final int POSITION = 1;

@@ -162,7 +162,7 @@ final class Consumers {
             sourcing -= SourcingConsumer.isOne(state.config()) ? 1 : 0;
             lastNeeder = null;
             Bytes prefix = state.prefix();
-            StreamTables.deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
+            StreamTables.deleteRows(batch, StreamTables.CONSUMERS, prefix, prefix.prefixEnd());
             givenUp.forget(batch, state.id());
             effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
         }
@@ -348,7 +348,7 @@ final class Consumers {
         if (metaRevision > revision) {
             revision = metaRevision;
             batch.put(
-                    ConsumerTables.CONSUMERS,
+                    StreamTables.CONSUMERS,
                     ConsumerTables.revisionKey(stream),
                     new BytesWriter(16).i64(metaRevision).toBytes());
         }

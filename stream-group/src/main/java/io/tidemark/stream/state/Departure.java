@@ -44,7 +44,7 @@ public final class Departure {
             throw new IllegalStateException("stream " + stream + " hasn't left");
         }
         List<Table> tables = new ArrayList<>(StreamTables.MESSAGE_TABLES);
-        tables.add(ConsumerTables.CONSUMERS);
+        tables.add(StreamTables.CONSUMERS);
         tables.forEach(table -> copy(reads, table, stream, into));
         return new BytesReader(noted).i64();
     }

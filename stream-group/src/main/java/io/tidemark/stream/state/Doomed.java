@@ -37,15 +37,14 @@ public final class Doomed {
         this.reads = reads;
         this.stream = stream;
         this.totals = totals;
-        List<Purge> left = mayBeAny ? Unfinished.purges(reads, stream) : List.of();
+        List<Purge> left = mayBeAny ? RemovalRows.purges(reads, stream) : List.of();
         purges = left.isEmpty()
                 ? List.of()
                 : left.stream()
                         .map(purge -> new Reach(SubjectFilter.of(purge.filter()), purge.beforeSequence()))
                         .toList();
-        Configure limited = mayBeAny && Unfinished.limitsSubjects(reads, stream)
-                ? ReplicatedStream.configured(reads, stream)
-                : null;
+        Configure limited =
+                mayBeAny && RemovalRows.limitsSubjects(reads, stream) ? StreamTables.configured(reads, stream) : null;
         perSubject = limited == null ? 0 : Math.max(0, limited.config().limits().maxMessagesPerSubject());
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.stream.state;
 
-import static io.tidemark.stream.state.ConsumerTables.CONSUMERS;
+import static io.tidemark.stream.state.StreamTables.CONSUMERS;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;

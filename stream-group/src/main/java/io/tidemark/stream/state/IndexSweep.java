@@ -4,10 +4,8 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
-import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.StreamEffect;
-import io.tidemark.stream.model.SubjectFilter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +23,6 @@ final class IndexSweep {
     private static final int ROWS = 1;
     private static final int BOUNDS = 2;
 
-    /** Of more subjects than this, a reader doesn't count those that are cut off. */
-    private static final int MAX_COUNTED = 100_000;
-
     private final StreamContent content;
     private final Totals totals;
     private final WriteBatch batch;
@@ -41,24 +36,6 @@ final class IndexSweep {
         this.effects = effects;
         totals = content.totals;
         prefix = StreamTables.prefix(content.stream);
-    }
-
-    static boolean isLeft(Reads reads, int stream) {
-        return reads.get(StreamTables.STATE, key(stream)) != null;
-    }
-
-    /** How many subjects have messages; of very many, no fewer than that until their summaries are corrected. */
-    static long liveSubjects(Reads reads, int stream, Totals totals) {
-        if (!totals.hasStaleSummaries || totals.subjects > MAX_COUNTED) {
-            return Math.min(totals.subjects, totals.messages);
-        }
-        long count = 0;
-        try (SubjectMatches matches = new SubjectMatches(reads, stream, totals, SubjectFilter.ALL, Bytes.EMPTY)) {
-            while (matches.next()) {
-                count++;
-            }
-        }
-        return count;
     }
 
     private static Bytes key(int stream) {

@@ -42,7 +42,7 @@ final class Lapsed {
      * @param byInterest false saves a row's read, and finds only what is too old
      */
     static @Nullable Lapsed find(Reads reads, int stream, BlockLog blocks, boolean byInterest) {
-        SequenceRange unswept = byInterest ? Unfinished.unswept(reads, stream) : null;
+        SequenceRange unswept = byInterest ? RemovalRows.unswept(reads, stream) : null;
         return unswept == null && blocks.totals().expireAtNanos == 0
                 ? null
                 : new Lapsed(reads, stream, blocks, unswept);

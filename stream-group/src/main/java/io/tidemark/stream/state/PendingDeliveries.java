@@ -88,9 +88,9 @@ final class PendingDeliveries {
             List<PendingDelivery> row = deliveries.between(first, first + SequenceMap.PAGE - 1);
             Bytes key = ConsumerTables.pendingKey(prefix, first);
             if (row.isEmpty()) {
-                batch.delete(ConsumerTables.CONSUMERS, key);
+                batch.delete(StreamTables.CONSUMERS, key);
             } else {
-                batch.put(ConsumerTables.CONSUMERS, key, PendingPages.encode(row));
+                batch.put(StreamTables.CONSUMERS, key, PendingPages.encode(row));
             }
         }
         changed.clear();

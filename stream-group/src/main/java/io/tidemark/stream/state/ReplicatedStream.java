@@ -1,13 +1,11 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.raft.Position;
-import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.Rules;
-import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.command.StreamCommand.Frame;
@@ -59,7 +57,7 @@ final class ReplicatedStream {
 
     /** Null where the tables hold no such stream. */
     static @Nullable ReplicatedStream open(int stream, int maxRemoved, Reads reads) {
-        Configure configured = configured(reads, stream);
+        Configure configured = StreamTables.configured(reads, stream);
         if (configured == null) {
             if (reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.TOTALS_ROW)) != null) {
                 throw new CorruptException("stream " + stream + " has state and no config");
@@ -70,7 +68,7 @@ final class ReplicatedStream {
         opened.proposers.open(reads);
         opened.content.consumers.open(reads);
         opened.stop = Stop.read(reads, stream);
-        opened.content.isRemoving = Unfinished.isLeft(reads, stream);
+        opened.content.isRemoving = RemovalRows.isLeft(reads, stream);
         opened.content.open(reads);
         return opened;
     }
@@ -86,12 +84,6 @@ final class ReplicatedStream {
         created.writeConfig(command, batch, effects);
         created.content.consumers.open(batch);
         return created;
-    }
-
-    /** The last Configure that was applied; null where there was none. */
-    static @Nullable Configure configured(Reads reads, int stream) {
-        Bytes row = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.CONFIGURE_ROW));
-        return row == null ? null : (Configure) StreamCodec.decodeEntry(row).command();
     }
 
     /** None of an entry's commands can be applied: no other one is from here on, see {@link Stop}. */
@@ -118,7 +110,9 @@ final class ReplicatedStream {
         content.zones = new EntryZones(entry.zones(), entry.rules());
         content.subjectsToSearch = content.follows(Rules.FORMAT_7) ? Judge.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
         Stop stopped = stop;
-        if (stopped != null && !stopped.isEndedBy(command) && !stopped.isOfAMendedDefect(content)) {
+        if (stopped != null
+                && !stopped.isEndedBy(command)
+                && !(content.follows(Rules.FORMAT_7) && stopped.isOfAMendedDefect(content.config))) {
             return refuse(position, command, stopped.rejected(), batch);
         }
         if (stopped != null) {

@@ -11,6 +11,7 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.StreamConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +55,8 @@ record Stop(long index, long metaRevision, String why) {
     }
 
     /** Up to format 6, a schedule for the epoch made apply throw. That says nothing about what the stream holds. */
-    boolean isOfAMendedDefect(StreamContent content) {
-        return content.follows(Rules.FORMAT_7)
-                && content.config.features().allowSchedules()
-                && why.contains("IndexOutOfBoundsException");
+    boolean isOfAMendedDefect(StreamConfig config) {
+        return config.features().allowSchedules() && why.contains("IndexOutOfBoundsException");
     }
 
     Rejected rejected() {

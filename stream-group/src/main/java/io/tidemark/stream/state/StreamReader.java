@@ -89,7 +89,7 @@ public final class StreamReader {
 
     /** The config that apply uses; null before the first {@code Configure}. */
     public @Nullable StreamConfig config() {
-        Configure configured = ReplicatedStream.configured(reads, stream);
+        Configure configured = StreamTables.configured(reads, stream);
         return configured == null ? null : configured.config();
     }
 
@@ -117,8 +117,8 @@ public final class StreamReader {
 
     /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
     public boolean needsFreeing() {
-        return Unfinished.isLeft(reads, stream)
-                || IndexSweep.isLeft(reads, stream)
+        return RemovalRows.isLeft(reads, stream)
+                || RemovalRows.isSweepLeft(reads, stream)
                 || totals().holdsDoomed
                 || expiringUpToNanos() > 0
                 || awaitsRepair();
@@ -136,7 +136,7 @@ public final class StreamReader {
 
     /** True while messages that have lost their last consumer are being removed, in steps. */
     public boolean isSweepingUnneeded() {
-        return Unfinished.unswept(reads, stream) != null;
+        return RemovalRows.unswept(reads, stream) != null;
     }
 
     /** Whether messages may be left that were stored in format 1, whose consumers kept no row of what they gave up. */
@@ -150,7 +150,7 @@ public final class StreamReader {
     }
 
     public long createdAtNanos() {
-        Configure configured = ReplicatedStream.configured(reads, stream);
+        Configure configured = StreamTables.configured(reads, stream);
         return configured == null ? 0 : configured.createdAtNanos();
     }
 
@@ -189,7 +189,7 @@ public final class StreamReader {
 
     public StreamState state() {
         Totals totals = totals();
-        totals.subjects = IndexSweep.liveSubjects(reads, stream, totals);
+        totals.subjects = RemovalRows.liveSubjects(reads, stream, totals);
         if (totals.messages == 0) {
             return totals.state(0);
         }

@@ -3,8 +3,11 @@ package io.tidemark.stream.state;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.StreamCodec;
+import io.tidemark.stream.command.StreamCommand.Configure;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class StreamTables {
+    public static final Table CONSUMERS = new Table("consumers", Table.Values.SMALL);
     public static final Table STATE = new Table("stream_state", Table.Values.SMALL);
     public static final Table BLOCKS = new Table("blocks", Table.Values.LARGE, "block_info");
     public static final Table BLOCK_INFO = new Table("block_info", Table.Values.SMALL);
@@ -109,7 +113,7 @@ public final class StreamTables {
     static void deleteAll(int stream, WriteBatch batch) {
         Bytes prefix = prefix(stream);
         MESSAGE_TABLES.forEach(table -> deleteRows(batch, table, prefix, prefix.prefixEnd()));
-        deleteRows(batch, ConsumerTables.CONSUMERS, prefix, prefix.prefixEnd());
+        deleteRows(batch, CONSUMERS, prefix, prefix.prefixEnd());
     }
 
     static Bytes prefix(int stream) {
@@ -122,5 +126,11 @@ public final class StreamTables {
 
     static Bytes sequenceKey(int stream, long sequence) {
         return new BytesWriter(12).i32(stream).i64(sequence).toBytes();
+    }
+
+    /** The last Configure that was applied; null where there was none. */
+    static @Nullable Configure configured(Reads reads, int stream) {
+        Bytes row = reads.get(STATE, stateKey(stream, CONFIGURE_ROW));
+        return row == null ? null : (Configure) StreamCodec.decodeEntry(row).command();
     }
 }

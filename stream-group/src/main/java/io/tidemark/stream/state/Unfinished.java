@@ -5,32 +5,22 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
-import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.FrameOperation.Purge;
 import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
-import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply.FrameOutcome.Purged;
 import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamConfig.Retention;
 import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.state.SubjectSummary.Place;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command has begun to remove and had no room for. Each has a row that says where to go on, and {@link #proceed} does
+ * Removals that are too large for one command. Each has a row in {@link RemovalRows} with its position, and {@link #proceed} does
  * the next part.
- *
- * <pre>
- *   row                              value
- *   PURGE_ROW, number (8)            is a roll-up (1) | before (8) | keep (8) | size of from (varint) | from | filter
- *   SUBJECT_LIMIT_ROW                the next subject to be cut to the limit per subject
- *   INTEREST_ROW                     next sequence (8) | where this round ends (8) | whether another one follows (1)
- * </pre>
  */
 final class Unfinished {
     /** How many subjects are looked at in one step, where little is removed. */
@@ -48,15 +38,6 @@ final class Unfinished {
         this.effects = effects;
     }
 
-    /** Whether a stream has any. */
-    static boolean isLeft(Reads reads, int stream) {
-        Bytes first = StreamTables.stateKey(stream, StreamTables.PURGE_ROW);
-        try (Cursor cursor =
-                reads.scan(StreamTables.STATE, first, StreamTables.stateKey(stream, StreamTables.STOP_ROW))) {
-            return cursor.next();
-        }
-    }
-
     /** Does the next part of one of them. */
     void proceed(long limit) {
         if (content.totals.holdsDoomed) {
@@ -68,7 +49,7 @@ final class Unfinished {
             if (!purge(limit) && !limitSubjects(limit)) {
                 dropUnneeded(limit);
             }
-            content.isRemoving = isLeft(batch, content.stream);
+            content.isRemoving = RemovalRows.isLeft(batch, content.stream);
             if (content.isRemoving) {
                 left();
             }
@@ -83,8 +64,8 @@ final class Unfinished {
         Totals totals = content.totals;
         boolean knowsDoomed = content.follows(Rules.FORMAT_6);
         boolean holdsDoomed = knowsDoomed
-                && (limitsSubjects(batch, content.stream)
-                        || !purges(batch, content.stream).isEmpty());
+                && (RemovalRows.limitsSubjects(batch, content.stream)
+                        || !RemovalRows.purges(batch, content.stream).isEmpty());
         if (totals.holdsDoomed && !holdsDoomed) {
             effects.add(new StreamEffect.FreeNeeded(content.stream)); // the stream's limits have waited
         }
@@ -149,32 +130,8 @@ final class Unfinished {
         }
         batch.delete(StreamTables.STATE, key);
         Cause cause = value.u8() == 1 ? Cause.ROLLUP : Cause.PURGE;
-        purge(decode(value), cause, limit);
+        purge(RemovalRows.decode(value), cause, limit);
         return true;
-    }
-
-    private static Purge decode(BytesReader value) {
-        long before = value.i64();
-        long keep = value.i64();
-        String from = value.bytes((int) value.varint()).utf8();
-        return new Purge(value.rest().utf8(), before, keep, false, from);
-    }
-
-    /** What is left of a stream's purges and roll-ups, as far as they know where they end. */
-    static List<Purge> purges(Reads reads, int stream) {
-        List<Purge> left = new ArrayList<>(AskedPurges.all(reads, stream));
-        Bytes first = StreamTables.stateKey(stream, StreamTables.PURGE_ROW);
-        try (Cursor rows = reads.scan(StreamTables.STATE, first, first.prefixEnd())) {
-            while (rows.next()) {
-                BytesReader value = new BytesReader(rows.value());
-                value.u8(); // the cause
-                Purge purge = decode(value);
-                if (purge.keep() == 0) {
-                    left.add(purge);
-                }
-            }
-        }
-        return left;
     }
 
     private Bytes purgeKey(long number) {
@@ -184,18 +141,13 @@ final class Unfinished {
 
     // ---- the limit per subject
 
-    /** Whether some subjects of a stream may hold more than their limit. */
-    static boolean limitsSubjects(Reads reads, int stream) {
-        return reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.SUBJECT_LIMIT_ROW)) != null;
-    }
-
     /** The limit is lower than before: cuts each subject to it. */
     void limitSubjects() {
         batch.put(StreamTables.STATE, key(StreamTables.SUBJECT_LIMIT_ROW), Bytes.EMPTY);
         limitSubjects(content.maxRemoved);
         if (content.follows(Rules.FORMAT_6)) {
             // This may have finished an earlier change of the limit: a replica that starts now finds no row.
-            content.isRemoving = isLeft(batch, content.stream);
+            content.isRemoving = RemovalRows.isLeft(batch, content.stream);
         }
         showDoomed();
     }
@@ -287,18 +239,6 @@ final class Unfinished {
             long next = Math.min(round.i64(), from);
             batch.put(StreamTables.STATE, key, round(next, Math.max(round.i64(), end), round.u8() == 1));
         }
-    }
-
-    /** Where a stream may still hold messages that have lost their last consumer; null where it holds none. */
-    static @Nullable SequenceRange unswept(Reads reads, int stream) {
-        Bytes running = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.INTEREST_ROW));
-        if (running == null) {
-            return null;
-        }
-        BytesReader round = new BytesReader(running);
-        long next = round.i64();
-        long end = round.i64();
-        return round.u8() == 1 ? new SequenceRange(1, Long.MAX_VALUE) : new SequenceRange(next, end - 1);
     }
 
     private void dropUnneeded(long limit) {

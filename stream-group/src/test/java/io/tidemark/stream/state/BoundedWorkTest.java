@@ -213,7 +213,7 @@ final class BoundedWorkTest {
                                 .stream()
                                 .mapToLong(count -> count)
                                 .sum());
-        assertThat(Unfinished.isLeft(stream.store, StreamHarness.STREAM)).isFalse();
+        assertThat(RemovalRows.isLeft(stream.store, StreamHarness.STREAM)).isFalse();
     }
 
     @Test

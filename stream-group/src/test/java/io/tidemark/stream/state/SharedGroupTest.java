@@ -172,7 +172,7 @@ final class SharedGroupTest {
     private static List<String> rows(GroupStore store, int stream) {
         List<String> rows = new ArrayList<>();
         Bytes prefix = StreamTables.prefix(stream);
-        Stream.concat(StreamTables.MESSAGE_TABLES.stream(), Stream.of(ConsumerTables.CONSUMERS))
+        Stream.concat(StreamTables.MESSAGE_TABLES.stream(), Stream.of(StreamTables.CONSUMERS))
                 .forEach(table -> rows(store, table, prefix, rows));
         return rows;
     }

@@ -36,7 +36,7 @@ final class StreamHarness {
     static final long SECOND = 1_000_000_000L;
 
     private static final List<Table> TABLES = Stream.concat(
-                    StreamTables.MESSAGE_TABLES.stream(), Stream.of(ConsumerTables.CONSUMERS))
+                    StreamTables.MESSAGE_TABLES.stream(), Stream.of(StreamTables.CONSUMERS))
             .toList();
 
     final GroupStore store = new MemoryStore().open("group");

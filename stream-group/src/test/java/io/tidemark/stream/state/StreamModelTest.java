@@ -54,7 +54,7 @@ final class StreamModelTest {
         for (int step = 0; step < STEPS; step++) {
             step(random, stream, naive);
             // The index is swept of a cut while the stream goes on.
-            while (Unfinished.isLeft(stream.store, StreamHarness.STREAM)
+            while (RemovalRows.isLeft(stream.store, StreamHarness.STREAM)
                     || Totals.read(stream.store, StreamHarness.STREAM).expireAtNanos > 0
                     || random.nextInt(3) == 0) {
                 naive.agreesOnRollUps(stream);
@@ -318,7 +318,7 @@ final class StreamModelTest {
 
         /** What an unfinished roll-up has left is hidden. */
         void agreesOnRollUps(StreamHarness stream) {
-            if (Unfinished.isLeft(stream.store, StreamHarness.STREAM)) {
+            if (RemovalRows.isLeft(stream.store, StreamHarness.STREAM)) {
                 assertThat(stream.visible())
                         .isEqualTo(messages.stream().map(NaiveMessage::sequence).toList());
             }

@@ -112,7 +112,7 @@ final class StreamRowsGoldenTest {
 
     private static void put(StreamHarness stream, String line) {
         String[] words = line.split(" ", -1);
-        Table table = Stream.concat(StreamTables.MESSAGE_TABLES.stream(), Stream.of(ConsumerTables.CONSUMERS))
+        Table table = Stream.concat(StreamTables.MESSAGE_TABLES.stream(), Stream.of(StreamTables.CONSUMERS))
                 .filter(each -> each.name().equals(words[0]))
                 .findFirst()
                 .orElseThrow();
