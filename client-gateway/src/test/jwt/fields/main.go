@@ -1,6 +1,6 @@
 // Lists the fields of the jwt library's claims with their JSON types:
 //
-//	go run ./fields > ../../main/resources/io/tidemark/gateway/access/jwt-fields.txt
+//	go run ./fields > ../../main/resources/io/tidemark/gateway/access/jwt/jwt-fields.txt
 package main
 
 import (

@@ -1,23 +1,23 @@
 package io.tidemark.gateway;
 
-import io.tidemark.gateway.GatewayConfig.Entrance;
+import io.tidemark.gateway.GatewayConfig.ListenerSpec;
 import io.tidemark.gateway.access.Account;
-import io.tidemark.gateway.access.TokenRequests;
-import io.tidemark.gateway.access.TokenUpdates;
+import io.tidemark.gateway.access.resolver.JwtRequests;
+import io.tidemark.gateway.access.resolver.JwtUpdates;
 import io.tidemark.gateway.api.ApiRouter;
-import io.tidemark.gateway.door.ClosedDoorException;
-import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.listener.BindFailedException;
+import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.session.ClientListener;
-import io.tidemark.gateway.session.Doorway;
+import io.tidemark.gateway.session.BoundListener;
+import io.tidemark.gateway.session.ConnectionAcceptor;
 import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.gateway.session.SessionListener;
-import io.tidemark.gateway.session.SessionSettings;
 import io.tidemark.gateway.session.Sessions;
-import io.tidemark.gateway.subject.InternalService;
+import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.stream.StreamClient;
 import io.tidemark.stream.command.FrameOperation;
@@ -38,7 +38,7 @@ public final class Gateway implements AutoCloseable {
     private final SubjectRouter router;
     private final SubjectOutbox outbox;
     private final Sessions sessions;
-    private final ClientListener listener;
+    private final ConnectionAcceptor listener;
     private final HeapBudget memory;
 
     public Gateway(GatewayConfig config, SessionListener events) {
@@ -53,7 +53,8 @@ public final class Gateway implements AutoCloseable {
                 memory.subscriptions(),
                 bound -> ThreadLocalRandom.current().nextInt(bound));
         this.sessions = new Sessions(info(config));
-        this.listener = new ClientListener(config.eventLoops(), config.settings(), router, sessions, events, memory);
+        this.listener =
+                new ConnectionAcceptor(config.eventLoops(), config.settings(), router, sessions, events, memory);
         this.outbox = new SubjectOutbox(router);
         router.streams(listener::intoStreams);
         router.domain(config.domain());
@@ -80,8 +81,8 @@ public final class Gateway implements AutoCloseable {
     /** Opens the doors. Returns the ports that clients are accepted at. */
     public List<Integer> open() {
         List<Integer> ports = new ArrayList<>();
-        for (Entrance entrance : config.entrances()) {
-            Doorway open = open(entrance);
+        for (ListenerSpec entrance : config.listeners()) {
+            BoundListener open = open(entrance);
             ports.add(open.port());
             if (ports.size() == 1) {
                 sessions.changeInfo(info -> info.at(open.listening()));
@@ -90,23 +91,23 @@ public final class Gateway implements AutoCloseable {
         return ports;
     }
 
-    private Doorway open(Entrance entrance) {
+    private BoundListener open(ListenerSpec entrance) {
         try {
-            return listener.open(entrance.door(), entrance.listening());
+            return listener.open(entrance.listener(), entrance.listening());
         } catch (Exception failed) { // Netty throws checked ones, too.
-            throw new ClosedDoorException(entrance.door(), failed);
+            throw new BindFailedException(entrance.listener(), failed);
         }
     }
 
     /**
      * From here on these settings hold, also for those who are connected: who may not stay is closed.
      *
-     * @param doors what stands in the doors now, in the order of the entrances
+     * @param listeners what stands in the doors now, in the order of the entrances
      */
-    public void reload(SessionSettings settings, List<Door> doors) {
+    public void reload(SessionSettings settings, List<ListenerConfig> listeners) {
         sessions.changeInfo(info -> info.with(
                 settings.authenticator().isRequired(), settings.limits().maxPayload()));
-        listener.apply(settings, doors);
+        listener.apply(settings, listeners);
     }
 
     /** Where subjects lead: links, services and streams are plugged in here. */
@@ -152,18 +153,18 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** From here on the system account may ask for accounts' tokens and change them. */
-    public void serve(String systemAccount, TokenRequests requests) {
-        new TokenService(systemAccount, router, outbox).serve(requests, false);
+    public void serve(String systemAccount, JwtRequests requests) {
+        new JwtResolverService(systemAccount, router, outbox).serve(requests, false);
     }
 
     /** From here on the system account may push accounts' tokens to a resolver without a directory. */
-    public void serve(String systemAccount, TokenUpdates updates) {
-        new TokenService(systemAccount, router, outbox).answer(TokenUpdates.SUBJECTS, updates::answer);
+    public void serve(String systemAccount, JwtUpdates updates) {
+        new JwtResolverService(systemAccount, router, outbox).answer(JwtUpdates.SUBJECTS, updates::answer);
     }
 
     /** From here on the tokens of a cache follow the changes that the system account makes. */
-    public void serveCache(String systemAccount, TokenRequests requests) {
-        new TokenService(systemAccount, router, outbox).serve(requests, true);
+    public void serveCache(String systemAccount, JwtRequests requests) {
+        new JwtResolverService(systemAccount, router, outbox).serve(requests, true);
     }
 
     /**
@@ -198,9 +199,9 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** From here on INFO shows new clients the addresses that these entrances advertise. */
-    public void advertise(List<Entrance> entrances) {
+    public void advertise(List<ListenerSpec> entrances) {
         for (int i = 0; i < entrances.size(); i++) {
-            Doorway shown = listener.advertise(i, entrances.get(i).listening());
+            BoundListener shown = listener.advertise(i, entrances.get(i).listening());
             if (i == 0) {
                 sessions.changeInfo(info -> info.at(shown.listening()));
             }

@@ -1,19 +1,19 @@
 package io.tidemark.gateway;
 
-import io.tidemark.gateway.door.Door;
-import io.tidemark.gateway.session.SessionSettings;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 
 /**
  * What a gateway is told at its start.
  *
- * @param entrances where clients come in; the first is the one that other nodes' clients are told of
+ * @param listeners where clients come in; the first is the one that other nodes' clients are told of
  * @param jetStream what INFO says
  * @param settings what may change later: see {@link Gateway#reload}
  */
 public record GatewayConfig(
-        List<Entrance> entrances,
+        List<ListenerSpec> listeners,
         int eventLoops,
         ServerInfo.Identity identity,
         String xkey,
@@ -26,11 +26,11 @@ public record GatewayConfig(
             Math.max(2, Runtime.getRuntime().availableProcessors());
 
     public GatewayConfig {
-        entrances = List.copyOf(entrances);
+        listeners = List.copyOf(listeners);
     }
 
     /** A door; {@code advertise} is the host:port that INFO shows instead of its own, empty for none. */
-    public record Entrance(Door door, String advertise) {
+    public record ListenerSpec(ListenerConfig listener, String advertise) {
         /** An empty host and port 0 stand for the door's own. */
         ServerInfo.Listening listening() {
             int colon = advertise.lastIndexOf(':');

@@ -1,9 +1,9 @@
 package io.tidemark.gateway;
 
-import io.tidemark.gateway.access.AccountRequests;
+import io.tidemark.gateway.access.jwt.AccountRequests;
 import io.tidemark.gateway.subject.InternalSubscriber;
-import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class InboxRequests implements AccountRequests {
 
     @Override
     public CompletableFuture<Bytes> ask(
-            String account, String subject, Bytes headers, Bytes payload, Duration patience) {
+            String account, String subject, Bytes headers, Bytes payload, Duration timeout) {
         if (heard.add(account)) {
             new InternalSubscriber(router, this::answered).subscribe(account, inbox + "*");
         }
@@ -36,7 +36,7 @@ public final class InboxRequests implements AccountRequests {
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
         waiting.put(reply, answer);
         router.send(router.cacheFor(account), new Message(subject, reply, headers, payload));
-        return answer.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((payloadOf, failure) -> waiting.remove(reply));
     }
 

@@ -1,14 +1,14 @@
 package io.tidemark.gateway;
 
 import io.tidemark.gateway.api.ApiLoop;
-import io.tidemark.gateway.api.ApiRequest;
 import io.tidemark.gateway.api.ApiRouter;
-import io.tidemark.gateway.api.ClientDescription;
-import io.tidemark.gateway.api.Handling;
-import io.tidemark.gateway.json.AdvisoryJson.ClientView;
-import io.tidemark.gateway.session.SessionInfo;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ClientDescription;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.json.api.AdvisoryJson.ClientView;
 import io.tidemark.gateway.session.Sessions;
-import io.tidemark.gateway.subject.InternalService;
+import io.tidemark.gateway.session.info.SessionInfo;
+import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 import java.util.Map;

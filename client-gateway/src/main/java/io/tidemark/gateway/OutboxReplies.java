@@ -1,6 +1,6 @@
 package io.tidemark.gateway;
 
-import io.tidemark.gateway.api.ApiReplies;
+import io.tidemark.gateway.api.request.ApiReplies;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.storage.Bytes;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.session.SessionInfo;
+import io.tidemark.gateway.session.info.SessionInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

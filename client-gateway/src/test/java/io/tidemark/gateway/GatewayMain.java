@@ -1,12 +1,12 @@
 package io.tidemark.gateway;
 
 import io.tidemark.gateway.access.AuthConfig;
-import io.tidemark.gateway.access.ConfiguredUsers;
+import io.tidemark.gateway.access.ConfigAuthenticator;
 import io.tidemark.gateway.access.PasswordChecks;
-import io.tidemark.gateway.door.Door;
-import io.tidemark.gateway.session.SessionLimits;
-import io.tidemark.gateway.session.SessionListener;
-import io.tidemark.gateway.session.SessionSettings;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.session.limit.SessionLimits;
+import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.stream.StreamClient;
@@ -47,16 +47,16 @@ final class GatewayMain {
     }
 
     static SessionSettings settings(AuthConfig auth) {
-        return new SessionSettings(limits(), new ConfiguredUsers(auth, new PasswordChecks()));
+        return new SessionSettings(limits(), new ConfigAuthenticator(auth, new PasswordChecks()));
     }
 
     static GatewayConfig config(int port, AuthConfig auth) {
-        return config(Door.plain("127.0.0.1", port), auth);
+        return config(ListenerConfig.plain("127.0.0.1", port), auth);
     }
 
-    static GatewayConfig config(Door door, AuthConfig auth) {
+    static GatewayConfig config(ListenerConfig listener, AuthConfig auth) {
         return new GatewayConfig(
-                List.of(new GatewayConfig.Entrance(door, "")),
+                List.of(new GatewayConfig.ListenerSpec(listener, "")),
                 GatewayConfig.DEFAULT_EVENT_LOOPS,
                 new ServerInfo.Identity("NTEST", "test", "2.15.1", "", "java17"),
                 "",

@@ -8,10 +8,10 @@ import io.tidemark.gateway.access.Account;
 import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.AuthConfig.Login;
 import io.tidemark.gateway.access.ClientLimits;
-import io.tidemark.gateway.access.SubjectRules;
+import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.door.Door;
-import io.tidemark.gateway.session.AccountConnections;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.session.limit.AccountConnections;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -285,7 +285,7 @@ class GatewayTest {
 
     @Test
     void aDeniedSubjectIsNotSeenInAConsumersMessage() throws IOException {
-        User user = new User("a", "A", SubjectRules.ALL, new SubjectRules(null, List.of("secret.>")), null);
+        User user = new User("a", "A", SubjectPermissions.ALL, new SubjectPermissions(null, List.of("secret.>")), null);
         gateway.restart(AuthConfig.of(Map.of("a", new Login("", user))).withNoAuthUser("a"));
         RawClient client = gateway.client();
         client.send("SUB > 1\r\n");
@@ -328,7 +328,7 @@ class GatewayTest {
             gateway.client();
         }
 
-        gateway.get().reload(GatewayMain.settings(limitedTo(2)), List.of(Door.plain("127.0.0.1", -1)));
+        gateway.get().reload(GatewayMain.settings(limitedTo(2)), List.of(ListenerConfig.plain("127.0.0.1", -1)));
 
         await("three are closed")
                 .atMost(Duration.ofMinutes(1))
@@ -357,8 +357,8 @@ class GatewayTest {
         User limited = new User(
                 "u",
                 "A",
-                new SubjectRules(List.of("ok.*"), List.of("ok.no")),
-                new SubjectRules(List.of("ok.>", "q.> workers"), List.of("ok.secret")),
+                new SubjectPermissions(List.of("ok.*"), List.of("ok.no")),
+                new SubjectPermissions(List.of("ok.>", "q.> workers"), List.of("ok.secret")),
                 null);
         gateway.restart(AuthConfig.of(Map.of("u", new Login("", limited), "free", new Login("", User.of("free", "A"))))
                 .withNoAuthUser("free"));

@@ -3,10 +3,10 @@ package io.tidemark.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.access.AuthConfig;
-import io.tidemark.gateway.access.HubLogin;
-import io.tidemark.gateway.session.LeafInfo;
+import io.tidemark.gateway.access.key.HubCredentials;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.gateway.session.LeafRemote.Hub;
+import io.tidemark.gateway.session.info.LeafInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A gateway that is a leaf of another one. */
 class HubLinkTest {
-    private final Gateway hub = LeafDoorTest.open(AuthConfig.OPEN);
+    private final Gateway hub = LeafListenerTest.open(AuthConfig.OPEN);
     private final List<Integer> hubPorts = hub.open();
 
     @RegisterExtension
@@ -33,7 +33,7 @@ class HubLinkTest {
     }
 
     private void link(Hub... hubs) {
-        HubLogin login = new HubLogin("", "", "", null);
+        HubCredentials login = new HubCredentials("", "", "", null);
         leaf.get().link(List.of(new LeafRemote(List.of(hubs), "$G", login, null, List.of(), List.of())), () -> true);
     }
 

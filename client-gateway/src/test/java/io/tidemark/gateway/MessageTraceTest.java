@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.AuthConfig.Login;
-import io.tidemark.gateway.access.SubjectRules;
+import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
 import java.io.IOException;
 import java.util.List;
@@ -56,8 +56,8 @@ class MessageTraceTest {
 
     @Test
     void whoMayNotSendTheAnswerMayNotAsk() throws IOException {
-        SubjectRules all = new SubjectRules(List.of(), List.of());
-        User limited = new User("u", "A", new SubjectRules(List.of("a.b"), List.of()), all, null);
+        SubjectPermissions all = new SubjectPermissions(List.of(), List.of());
+        User limited = new User("u", "A", new SubjectPermissions(List.of("a.b"), List.of()), all, null);
         gateway.restart(AuthConfig.of(Map.of("u", new Login("", limited))).withNoAuthUser("u"));
         RawClient client = gateway.client();
         client.send("SUB > 1\r\n");

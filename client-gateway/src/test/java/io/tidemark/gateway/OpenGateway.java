@@ -1,10 +1,10 @@
 package io.tidemark.gateway;
 
 import io.tidemark.gateway.access.AuthConfig;
-import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.session.SessionListener;
-import io.tidemark.gateway.subject.InternalService;
+import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,8 +42,8 @@ final class OpenGateway implements AfterEachCallback {
     }
 
     /** The same, for clients that come in through this door. */
-    void restart(Door door, AuthConfig auth) {
-        restart(GatewayMain.config(door, auth));
+    void restart(ListenerConfig listener, AuthConfig auth) {
+        restart(GatewayMain.config(listener, auth));
     }
 
     private void restart(GatewayConfig config) {

@@ -3,15 +3,15 @@ package io.tidemark.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.json.JsonBody;
-import io.tidemark.gateway.json.StreamConfigJson;
+import io.tidemark.gateway.json.api.StreamConfigJson;
 import io.tidemark.gateway.route.RouteConfig;
 import io.tidemark.gateway.route.Routes;
-import io.tidemark.gateway.subject.InternalService.Request;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.StreamId;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.InternalService.Request;
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupId;
@@ -22,11 +22,11 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.ServerLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.ServerLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,12 +203,12 @@ class StorelessNodeTest {
                 new StreamId("S"),
                 1,
                 new GroupId(new UUID(0, 1)),
-                Replicas.founding(List.of(new PeerId("a", "1")), 1),
+                Replicas.bootstrap(List.of(new PeerId("a", "1")), 1),
                 "$G",
                 config,
                 0,
                 1,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
         return new MetaImage(1, "c", 1, 1, Map.of(), Map.of(1, stream), Map.of());
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.tidemark.gateway.door.Tls;
-import io.tidemark.gateway.door.TlsSettings;
+import io.tidemark.gateway.listener.Tls;
+import io.tidemark.gateway.listener.TlsSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

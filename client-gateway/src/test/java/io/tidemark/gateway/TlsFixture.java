@@ -1,8 +1,8 @@
 package io.tidemark.gateway;
 
-import io.tidemark.gateway.door.TlsSettings;
-import io.tidemark.gateway.door.TlsSettings.Identity;
-import io.tidemark.gateway.door.TlsSettings.Version;
+import io.tidemark.gateway.listener.TlsSettings;
+import io.tidemark.gateway.listener.TlsSettings.Identity;
+import io.tidemark.gateway.listener.TlsSettings.Version;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -41,8 +41,8 @@ record TlsFixture(
         return new TlsFixture(identity, false, false, Set.of(), Duration.ZERO);
     }
 
-    TlsFixture patience(@Nullable Duration patience) {
-        return new TlsFixture(identity, verify, map, pins, patience);
+    TlsFixture timeout(@Nullable Duration timeout) {
+        return new TlsFixture(identity, verify, map, pins, timeout);
     }
 
     TlsFixture mapped() {

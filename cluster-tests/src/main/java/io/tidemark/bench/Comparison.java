@@ -1,10 +1,10 @@
 package io.tidemark.bench;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.scenario.Figures;
-import io.tidemark.bench.scenario.Load;
-import io.tidemark.bench.scenario.Readiness;
-import io.tidemark.bench.scenario.Run;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Load;
+import io.tidemark.bench.client.Readiness;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.scenario.Scenario;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.server.ServerChoice;

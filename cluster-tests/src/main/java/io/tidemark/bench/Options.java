@@ -1,6 +1,6 @@
 package io.tidemark.bench;
 
-import io.tidemark.bench.scenario.Load;
+import io.tidemark.bench.client.Load;
 import io.tidemark.bench.scenario.Scenario;
 import io.tidemark.bench.scenario.Scenarios;
 import io.tidemark.bench.server.ServerChoice;

@@ -14,8 +14,10 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.tidemark.raft.FeatureLevels;
 import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** What may know what. */
+/** The allowed dependencies between modules, packages and libraries. */
 @AnalyzeClasses(
         packages = {"io.tidemark", "org.apache.ratis.server"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutRatisItself.class})
@@ -71,7 +73,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "io.tidemark.gateway.wire..",
-                    "io.tidemark.gateway.door..",
+                    "io.tidemark.gateway.listener..",
                     "io.tidemark.gateway.session..",
                     "io.tidemark.gateway.route..",
                     "io.tidemark.gateway.backup..", // its compressor
@@ -116,13 +118,20 @@ class ArchitectureTest {
     static final ArchRule NO_MODULE_CYCLES =
             slices().matching("io.tidemark.(*)..").should().beFreeOfCycles();
 
-    /**
-     * The parts of a module know each other in one direction. Its face is left out: {@code io.tidemark.stream} and
-     * {@code io.tidemark.meta} hold both the words that the parts share and the entry that puts the parts together.
-     */
     @ArchTest
-    static final ArchRule NO_PACKAGE_CYCLES =
-            slices().matching("io.tidemark.(*.*)..").should().beFreeOfCycles();
+    static final ArchRule NO_PACKAGE_CYCLES = slices().matching("(**)").should().beFreeOfCycles();
+
+    /** Generated protobuf classes don't count. */
+    @ArchTest
+    static void packagesAreSmallEnoughToSurvey(JavaClasses classes) {
+        Map<String, Long> sizes = classes.stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+                .filter(type -> !type.getPackageName().endsWith(".proto"))
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        assertThat(sizes)
+                .isNotEmpty()
+                .allSatisfy((name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(28));
+    }
 
     @ArchTest
     static final ArchRule NAMES_SAY_SOMETHING = noClasses()

@@ -127,7 +127,7 @@ class ClusterStoriesIT {
                         .ackPolicy(AckPolicy.None)
                         .memStorage(true)
                         .numReplicas(1)
-                        .inactiveThreshold(TestCluster.PATIENCE)
+                        .inactiveThreshold(TestCluster.TIMEOUT)
                         .build());
         Runnable pull = () -> reader.publish(
                 "$JS.API.CONSUMER.MSG.NEXT.lent." + name,
@@ -140,7 +140,7 @@ class ClusterStoriesIT {
                     pull.run();
                 }
                 NatsJetStreamMetaData next =
-                        inbox.nextMessage(TestCluster.PATIENCE).metaData();
+                        inbox.nextMessage(TestCluster.TIMEOUT).metaData();
                 assertThat(List.of(next.streamSequence(), next.consumerSequence(), messages - next.pendingCount()))
                         .containsOnly(read + 1L);
                 if (read == messages / 2) {
@@ -195,7 +195,7 @@ class ClusterStoriesIT {
                         String inbox = client.createInbox();
                         Subscription subscription = client.subscribe(inbox);
                         client.publish("$JS.API.CONSUMER.MSG.NEXT.INBOX.C" + node.name(), inbox, new byte[] {'1'});
-                        Message message = subscription.nextMessage(TestCluster.PATIENCE);
+                        Message message = subscription.nextMessage(TestCluster.TIMEOUT);
 
                         assertThat(message).isNotNull();
                         assertThat(new String(message.getData(), StandardCharsets.UTF_8))
@@ -217,8 +217,8 @@ class ClusterStoriesIT {
             three.createDispatcher(
                             request -> three.publish(request.getReplyTo(), "pong".getBytes(StandardCharsets.UTF_8)))
                     .subscribe("span.ping", "workers");
-            two.flush(TestCluster.PATIENCE);
-            three.flush(TestCluster.PATIENCE);
+            two.flush(TestCluster.TIMEOUT);
+            three.flush(TestCluster.TIMEOUT);
 
             cluster.until("a request from the third node is answered", () -> {
                 try {

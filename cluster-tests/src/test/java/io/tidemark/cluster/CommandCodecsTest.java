@@ -2,15 +2,15 @@ package io.tidemark.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.command.MetaCodec;
 import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.raft.Peer;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamEntry;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;

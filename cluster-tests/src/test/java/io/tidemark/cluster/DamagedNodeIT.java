@@ -60,7 +60,7 @@ class DamagedNodeIT {
                             .contains("ALONE"));
             assertThat(files).isDirectoryContaining("glob:**/store.damaged-*");
             try (Connection connection = cluster.connect(cluster.node("n1"))) {
-                connection.request("$JS.API.STREAM.DELETE.ALONE", new byte[0], TestCluster.PATIENCE);
+                connection.request("$JS.API.STREAM.DELETE.ALONE", new byte[0], TestCluster.TIMEOUT);
             }
             awaitHolding(cluster, hit, 2 * MESSAGES);
 

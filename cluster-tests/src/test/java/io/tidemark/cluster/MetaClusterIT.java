@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The meta groups of several nodes on real Raft, without gateways: who founds, who joins, and what they agree on. */
 class MetaClusterIT {
-    private static final Duration PATIENCE = TestCluster.PATIENCE;
+    private static final Duration TIMEOUT = TestCluster.TIMEOUT;
 
     @TempDir
     private Path directory;
@@ -48,7 +48,7 @@ class MetaClusterIT {
         awaitVoters(Set.of("a", "b", "c"));
 
         start("d", 1, 1);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(node("d").joinedCluster()).isCompleted());
         awaitVoters(Set.of("a", "b", "c"));
         start("e", 1, 1);
@@ -63,7 +63,7 @@ class MetaClusterIT {
         start("b", 3, 2);
 
         await().during(Duration.ofSeconds(2))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> nodes.values().stream()
                         .allMatch(node -> node.meta().image().clusterId().isEmpty()));
         start("c", 3, 2);
@@ -79,12 +79,12 @@ class MetaClusterIT {
                 eventually(() -> node("b").meta().client().createStream("$G", MetaNode.stream("ORDERS", 3), -1));
 
         assertThat(reply).isInstanceOf(MetaReply.Put.class);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         nodes.values().stream().allMatch(node -> node.hosted().equals(Set.of("ORDERS"))));
         assertThat(node("c").meta().image().stream("$G", "ORDERS")).isPresent();
         delete("c", "ORDERS");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> nodes.values().stream()
                         .allMatch(node -> node.host().onDisk().size() == 1
                                 && node.meta().image().tombstones().isEmpty()));
@@ -94,7 +94,7 @@ class MetaClusterIT {
     @Execution(ExecutionMode.CONCURRENT)
     void theClusterOutlivesItsLeaderAndTakesItBack() {
         threeNodes();
-        String leader = await().atMost(PATIENCE)
+        String leader = await().atMost(TIMEOUT)
                 .until(() -> node("a").meta().leader(), Objects::nonNull)
                 .node();
         MetaNode other = nodes.values().stream()
@@ -116,7 +116,7 @@ class MetaClusterIT {
                         JetStreamApiError.NO_SUITABLE_PEERS.with("no suitable peers for placement")));
         nodes.put(leader, down.restarted());
         awaitVoters(Set.of("a", "b", "c"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> node(leader).meta().image().stream("$G", "A").isPresent());
     }
 
@@ -125,7 +125,7 @@ class MetaClusterIT {
     void aStreamDeletedWhileItsReplicaWasAwayIsDestroyedThereToo() {
         threeNodes();
         eventually(() -> node("a").meta().client().createStream("$G", MetaNode.stream("A", 3), -1));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         nodes.values().stream().allMatch(node -> node.hosted().equals(Set.of("A"))));
         MetaNode away = node("c");
@@ -136,7 +136,7 @@ class MetaClusterIT {
         eventually(() -> node("a").meta().client().createStream("$G", MetaNode.stream("A", 1), -1));
         nodes.put("c", away.restarted());
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(nodes.values())
                     .allSatisfy(node -> assertThat(node.meta().image().tombstones())
                             .as(node.name())
@@ -157,7 +157,7 @@ class MetaClusterIT {
             assertThat(nodes.values()).allMatch(node -> node.meta().image().featureLevel() == 1);
             nodes.put(name, node(name).restartedAt(2));
             awaitVoters(Set.of("a", "b", "c"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Objects.requireNonNull(
                                             node(name).meta().image().nodes().get(name))
                                     .featureLevel()
@@ -166,7 +166,7 @@ class MetaClusterIT {
                     .isInstanceOf(MetaReply.Put.class);
         }
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values()).allSatisfy(node -> {
                     assertThat(node.meta().image().featureLevel()).isEqualTo(2);
                     assertThat(node.hosted()).containsExactly("a", "b", "c");
@@ -177,7 +177,7 @@ class MetaClusterIT {
     @Execution(ExecutionMode.CONCURRENT)
     void theMetaLeaderIsRemovedByItsSuccessor() {
         threeNodes();
-        MetaNode leader = await().atMost(PATIENCE)
+        MetaNode leader = await().atMost(TIMEOUT)
                 .until(
                         () -> nodes.values().stream()
                                 .filter(MetaClusterIT::leads)
@@ -189,7 +189,7 @@ class MetaClusterIT {
 
         eventually(() -> others.get(0).meta().client().removeNode(leader.host().self()));
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(others)
                         .anyMatch(MetaClusterIT::leads)
                         .allSatisfy(node -> assertThat(node.voters()).hasSize(2).doesNotContain(leader.name())));
@@ -219,16 +219,16 @@ class MetaClusterIT {
 
     /** The image learns who votes after the change of members has committed. */
     private void awaitVoters(Set<String> voters) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values())
                         .allSatisfy(node -> assertThat(node.recordedVoters())
                                 .as(node.name())
                                 .isEqualTo(voters)));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values())
                         .allSatisfy(node ->
                                 assertThat(node.voters()).as(node.name()).isEqualTo(voters)));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values())
                         .allSatisfy(node -> assertThat(node.joinedCluster()).isCompleted()));
     }
@@ -249,7 +249,7 @@ class MetaClusterIT {
 
     /** What the change answers; asked again where no leader was found within its deadline, as on a slow machine. */
     private static MetaReply eventually(Supplier<CompletableFuture<MetaReply>> change) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .ignoreExceptionsMatching(MetaNode::isNotNow)
                 .until(() -> change.get().get(20, TimeUnit.SECONDS), Objects::nonNull);
     }

@@ -1,6 +1,6 @@
 package io.tidemark.cluster;
 
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tidemark.cluster;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.MetaLink;
-import io.tidemark.meta.founding.Announcement;
-import io.tidemark.meta.founding.Membership;
-import io.tidemark.meta.founding.Neighbours;
-import io.tidemark.meta.founding.NodeIdentity;
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.meta.bootstrap.Membership;
+import io.tidemark.meta.bootstrap.Neighbours;
+import io.tidemark.meta.bootstrap.NodeIdentity;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.reconcile.Reconciler;
 import io.tidemark.meta.reconcile.StreamHosting;
@@ -23,14 +23,14 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.RaftTables;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.RatisConfig;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.memory.MemoryStore;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -49,7 +49,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A node that has a meta group on real Raft and nothing else: its streams are groups without messages. */
-final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosting, AutoCloseable {
+final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamHosting, AutoCloseable {
     private final String name;
     private final Path directory;
     private final MetaNetwork network;
@@ -281,9 +281,9 @@ final class MetaNode implements MetaLink, Neighbours, RangeTransfer, StreamHosti
     }
 
     @Override
-    public GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> founders) {
+    public GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> initialMembers) {
         return new GroupSpec<>(
-                stream.group(), stream.config().name(), founders, new MetaStateMachine(), new SilentListener<>());
+                stream.group(), stream.config().name(), initialMembers, new MetaStateMachine(), new SilentListener<>());
     }
 
     @Override

@@ -278,7 +278,7 @@ class NodeLossIT {
                 CompletableFuture<PublishAck> ack =
                         jetStream.publishAsync("s.x", Integer.toString(number).getBytes(StandardCharsets.UTF_8));
                 try {
-                    acked.add(ack.get(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    acked.add(ack.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .getSeqno());
                 } catch (InterruptedException
                         | java.util.concurrent.ExecutionException
@@ -295,13 +295,13 @@ class NodeLossIT {
 
         void reach(long count) {
             org.awaitility.Awaitility.await(count + " acks")
-                    .atMost(TestCluster.PATIENCE)
+                    .atMost(TestCluster.TIMEOUT)
                     .until(() -> acked.size() >= count || !failures.isEmpty());
         }
 
         void stop() throws InterruptedException {
             stopping = true;
-            assertThat(ended.await(2 * TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(ended.await(2 * TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         }
 

@@ -36,7 +36,7 @@ final class RollingWorkers implements AutoCloseable {
         Connection connection =
                 cluster.connect(cluster.nodes().get(started++ % cluster.nodes().size()));
         connection.createDispatcher(this::take).subscribe(subject, "workers");
-        connection.flush(TestCluster.PATIENCE);
+        connection.flush(TestCluster.TIMEOUT);
         members.addLast(connection);
     }
 
@@ -59,7 +59,7 @@ final class RollingWorkers implements AutoCloseable {
 
     void replaceOldest() throws InterruptedException, TimeoutException, ExecutionException {
         start();
-        members.removeFirst().drain(TestCluster.PATIENCE).get();
+        members.removeFirst().drain(TestCluster.TIMEOUT).get();
     }
 
     /** What is wrong with messages 0 to below {@code count}; waits for those that are on their way. */

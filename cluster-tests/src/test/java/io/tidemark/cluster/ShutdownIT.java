@@ -31,7 +31,7 @@ final class ShutdownIT {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        await().atMost(TestCluster.PATIENCE).until(() -> logged("leading the meta group"));
+        await().atMost(TestCluster.TIMEOUT).until(() -> logged("leading the meta group"));
     }
 
     @AfterEach
@@ -43,7 +43,7 @@ final class ShutdownIT {
     void endsWhenTold() throws Exception {
         server.destroy();
 
-        assertThat(server.waitFor(TestCluster.PATIENCE.toSeconds(), SECONDS)).isTrue();
+        assertThat(server.waitFor(TestCluster.TIMEOUT.toSeconds(), SECONDS)).isTrue();
         assertThat(server.exitValue()).isZero();
         assertThat(logged("Server Exiting..")).isTrue();
     }
@@ -54,7 +54,7 @@ final class ShutdownIT {
 
         server.destroy();
 
-        assertThat(server.waitFor(TestCluster.PATIENCE.toSeconds(), SECONDS)).isTrue();
+        assertThat(server.waitFor(TestCluster.TIMEOUT.toSeconds(), SECONDS)).isTrue();
         assertThat(server.exitValue()).isEqualTo(1);
         assertThat(logged("Shutdown failed")).isTrue();
     }

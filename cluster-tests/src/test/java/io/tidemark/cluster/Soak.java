@@ -87,10 +87,10 @@ final class Soak {
             for (int i = first; i < first + MESSAGES; i++) {
                 connection.publish(subject, Integer.toString(i).getBytes(java.nio.charset.StandardCharsets.US_ASCII));
                 if (i % 100 == 0) {
-                    connection.flush(TestCluster.PATIENCE);
+                    connection.flush(TestCluster.TIMEOUT);
                 }
             }
-            connection.flush(TestCluster.PATIENCE);
+            connection.flush(TestCluster.TIMEOUT);
         }
         return null;
     }

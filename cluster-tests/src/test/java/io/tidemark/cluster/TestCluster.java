@@ -31,7 +31,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Nodes of one cluster as processes; closed, they are killed. One thread. */
 final class TestCluster implements AutoCloseable {
     /** Generous: the machine may be slow and shared. Conditions are awaited, so a fast machine doesn't wait for it. */
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** The code of the API's errors that say "ask again". */
     private static final int NOT_NOW = 503;
@@ -187,7 +187,7 @@ final class TestCluster implements AutoCloseable {
     /** For publishes, which can't be repeated: as patient as whoever waits for them. */
     static JetStream jetStream(Connection connection) throws IOException {
         return connection.jetStream(
-                JetStreamOptions.builder().requestTimeout(PATIENCE).build());
+                JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
     }
 
     /** Something that a client may ask for again. */
@@ -249,13 +249,13 @@ final class TestCluster implements AutoCloseable {
     void until(String what, Supplier<Boolean> condition) {
         try {
             await(what)
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(50))
                     .ignoreException(UncheckedIOException.class)
                     .until(condition::get);
         } catch (ConditionTimeoutException late) {
-            StringBuilder words = new StringBuilder(what + " didn't come true within " + PATIENCE);
+            StringBuilder words = new StringBuilder(what + " didn't come true within " + TIMEOUT);
             nodes.forEach(node -> words.append('\n').append(node.lastWords()));
             throw new AssertionError(words.toString(), late);
         }

@@ -181,7 +181,7 @@ final class TestNode implements AutoCloseable {
 
     private static void awaitEnd(Process running) {
         try {
-            if (!running.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!running.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("process " + running.pid() + " didn't end");
             }
         } catch (InterruptedException interrupted) {

@@ -1,6 +1,9 @@
 package io.tidemark.node;
 
-import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.node.backend.Backend;
+import io.tidemark.node.backend.HostFactory;
+import io.tidemark.node.backend.StoreStack;
 import io.tidemark.node.config.CommandLine;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,8 +1,12 @@
 package io.tidemark.node;
 
-import io.tidemark.node.config.ConfigException;
+import io.tidemark.node.backend.Backend;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.storage.DaemonThreads;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.process.Logs;
+import io.tidemark.node.process.MemoryWatch;
+import io.tidemark.node.process.Signals;
+import io.tidemark.storage.runtime.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;

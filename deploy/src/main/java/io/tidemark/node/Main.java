@@ -1,8 +1,13 @@
 package io.tidemark.node;
 
 import io.tidemark.node.config.CommandLine;
-import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.process.FatalErrors;
+import io.tidemark.node.process.Logs;
+import io.tidemark.node.process.MemoryWatch;
+import io.tidemark.node.process.StartException;
+import io.tidemark.node.process.Version;
 import io.tidemark.stream.model.ApiLevel;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -22,7 +27,7 @@ public final class Main {
     private Main() {}
 
     /** What the command line, the file and the environment say now. */
-    static NodeConfig read(CommandLine commandLine) {
+    public static NodeConfig read(CommandLine commandLine) {
         return NodeConfig.read(commandLine, System.getenv(), DEFAULTS);
     }
 
@@ -123,8 +128,8 @@ public final class Main {
     /** Returns the exit status. */
     private static int train(Node node) {
         try {
-            Rehearsal.of(node, 1);
-            ClusterRehearsal.in(node.config().jetStream().storeDirectory().resolveSibling("cluster"));
+            CdsTrainingRun.of(node, 1);
+            ClusterTrainingRun.in(node.config().jetStream().storeDirectory().resolveSibling("cluster"));
             return 0;
         } catch (IOException failed) {
             LogManager.getLogger(Main.class).fatal("The training run failed", failed);

@@ -2,12 +2,32 @@ package io.tidemark.node;
 
 import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.GatewayConfig;
-import io.tidemark.gateway.GatewayConfig.Entrance;
-import io.tidemark.gateway.door.ClosedDoorException;
-import io.tidemark.gateway.door.Tls;
-import io.tidemark.gateway.door.TlsException;
-import io.tidemark.node.config.ConfigException;
+import io.tidemark.gateway.GatewayConfig.ListenerSpec;
+import io.tidemark.gateway.listener.BindFailedException;
+import io.tidemark.gateway.listener.Tls;
+import io.tidemark.gateway.listener.TlsException;
+import io.tidemark.node.access.AccessControl;
+import io.tidemark.node.access.GatewaySettings;
+import io.tidemark.node.backend.Backend;
+import io.tidemark.node.backend.HostFactory;
+import io.tidemark.node.backend.HubLinkOwner;
+import io.tidemark.node.backend.NoStreams;
+import io.tidemark.node.backend.Readiness;
+import io.tidemark.node.backend.StoreStack;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.monitor.AccountTraffic;
+import io.tidemark.node.monitor.HealthEndpoint;
+import io.tidemark.node.monitor.Monitoring;
+import io.tidemark.node.monitor.MonitoringEndpoints;
+import io.tidemark.node.monitor.MonitoringExecutor;
+import io.tidemark.node.process.Logs;
+import io.tidemark.node.process.NodeFacts;
+import io.tidemark.node.process.PortsFile;
+import io.tidemark.node.process.SharedFiles;
+import io.tidemark.node.process.StartException;
+import io.tidemark.node.process.Version;
+import io.tidemark.node.system.SystemAccount;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.stream.model.ApiLevel;
 import java.io.IOException;
@@ -33,10 +53,10 @@ final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /** A busy machine takes a second or two for its first links; a node that is cut off never answers. */
-    private static final Duration NEIGHBOURS_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration NEIGHBOURS_TIMEOUT = Duration.ofSeconds(3);
 
     /** Longer than an election takes on a busy machine. */
-    private static final Duration STREAMS_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STREAMS_TIMEOUT = Duration.ofSeconds(10);
 
     /** A start that takes longer is shown by {@code /varz} while it lasts. */
     static final Duration USUAL_START = Duration.ofSeconds(5);
@@ -58,7 +78,7 @@ final class Node implements AutoCloseable {
     private volatile Instant loadedAt = Instant.now();
     private final Supplier<NodeConfig> reader;
     private final NodeFacts facts;
-    private final PageThreads pageThreads = new PageThreads();
+    private final MonitoringExecutor pageThreads = new MonitoringExecutor();
     private final SystemAccount system = new SystemAccount(pageThreads);
     private final Gateway gateway;
     private final @Nullable Backend backend;
@@ -100,7 +120,7 @@ final class Node implements AutoCloseable {
         greet();
         checkPorts();
         AccountTraffic use = new AccountTraffic(gateway.sessions());
-        MonitoringPages pages = new MonitoringPages(
+        MonitoringEndpoints pages = new MonitoringEndpoints(
                 this::config, () -> loadedAt, facts, gateway, access, use, this::backend, () -> monitoring);
         CompletableFuture<Boolean> opened = new CompletableFuture<Boolean>()
                 .completeOnTimeout(false, USUAL_START.toMillis(), TimeUnit.MILLISECONDS);
@@ -127,8 +147,8 @@ final class Node implements AutoCloseable {
         }
         system.start(this::config, facts, gateway, use, pages, this::reload);
         if (backend != null) {
-            readiness.await(backend::missingNeighbours, NEIGHBOURS_PATIENCE);
-            readiness.await(backend::missingStreams, STREAMS_PATIENCE);
+            readiness.await(backend::missingNeighbours, NEIGHBOURS_TIMEOUT);
+            readiness.await(backend::missingStreams, STREAMS_TIMEOUT);
         }
         if (readiness.isCancelled()) {
             return;
@@ -143,10 +163,10 @@ final class Node implements AutoCloseable {
             backend.opened(clientPort, webSocketPort);
         }
         opened.complete(true);
-        announceDoors(ports);
+        announceListeners(ports);
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
         if (leafNodes != null) {
-            gateway.link(leafNodes.remotes(), new LinkingNode(facts.serverName(), this::backend));
+            gateway.link(leafNodes.remotes(), new HubLinkOwner(facts.serverName(), this::backend));
         }
         writeFiles();
         LOG.info("Server is ready");
@@ -219,7 +239,7 @@ final class Node implements AutoCloseable {
     /** Applies all of the configuration. Throws {@link ConfigException} where that needs a restart: then nothing has changed. */
     private synchronized void apply(NodeConfig next) {
         List<String> changes = Reload.changes(config, next);
-        List<Entrance> entrances;
+        List<ListenerSpec> listeners;
         Tls monitorTls;
         try {
             NodeConfig.Cluster cluster = next.cluster();
@@ -227,7 +247,7 @@ final class Node implements AutoCloseable {
                 // Links read renewed files by themselves; a reload tells whether they can be used.
                 Tls.betweenNodes(cluster.tls());
             }
-            entrances = GatewaySettings.entrances(next);
+            listeners = GatewaySettings.entrances(next);
             monitorTls = next.encryption().monitor()
                     ? GatewaySettings.tls(next.encryption().tls())
                     : null;
@@ -238,8 +258,8 @@ final class Node implements AutoCloseable {
         access.reload(next, gateway);
         gateway.reload(
                 GatewaySettings.sessions(next, access),
-                entrances.stream().map(Entrance::door).toList());
-        gateway.advertise(entrances);
+                listeners.stream().map(ListenerSpec::listener).toList());
+        gateway.advertise(listeners);
         if (backend != null) {
             backend.reload(next);
         }
@@ -277,7 +297,7 @@ final class Node implements AutoCloseable {
      */
     void abandon(String trouble, Runnable closed) {
         Optional<Monitoring> pages = Optional.ofNullable(monitoring);
-        pages.ifPresent(open -> open.add("/healthz", HealthPage.ofClosedNode(trouble)));
+        pages.ifPresent(open -> open.add("/healthz", HealthEndpoint.ofClosedNode(trouble)));
         Optional<Backend> behind = Optional.ofNullable(backend);
         behind.flatMap(Backend::store).ifPresent(StoreStack::stop);
         system.close();
@@ -354,7 +374,7 @@ final class Node implements AutoCloseable {
         LOG.info("-------------------------------------------");
     }
 
-    private void announceDoors(List<Integer> ports) {
+    private void announceListeners(List<Integer> ports) {
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket != null) {
 
@@ -382,7 +402,7 @@ final class Node implements AutoCloseable {
     private List<Integer> listen() {
         try {
             return gateway.open();
-        } catch (ClosedDoorException failed) {
+        } catch (BindFailedException failed) {
             String address = failed.address();
             throw new StartException(
                     "Error listening on port: " + address + ", \"listen tcp " + address + ": bind: " + reason(failed)
@@ -391,7 +411,7 @@ final class Node implements AutoCloseable {
         }
     }
 
-    private static String reason(ClosedDoorException closed) {
+    private static String reason(BindFailedException closed) {
         Throwable failed = closed.getCause();
         String message = String.valueOf(failed == null ? null : failed.getMessage());
         return failed instanceof UnresolvedAddressException

@@ -1,13 +1,13 @@
 package io.tidemark.node;
 
-import io.tidemark.gateway.access.HubLogin;
-import io.tidemark.gateway.access.SigningKey;
+import io.tidemark.gateway.access.key.HubCredentials;
+import io.tidemark.gateway.access.key.SigningKey;
 import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.node.config.ConfigException;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Limits;
 import io.tidemark.node.config.NodeConfig.Listen;
+import io.tidemark.node.config.syntax.ConfigException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +112,7 @@ final class Reload {
                         all.advertise(),
                         List.of(),
                         all.raftPort(),
-                        all.founders(),
+                        all.initialMembers(),
                         true,
                         all.credentials().stream().distinct().toList(),
                         all.tls());
@@ -137,13 +137,13 @@ final class Reload {
      */
     private record Hub(LeafRemote remote, String nkey) {
         static Hub of(LeafRemote remote) {
-            HubLogin login = remote.login();
+            HubCredentials login = remote.login();
             SigningKey key = login.key();
             return new Hub(
                     new LeafRemote(
                             remote.hubs(),
                             remote.account(),
-                            new HubLogin(login.user(), login.password(), login.jwt(), null),
+                            new HubCredentials(login.user(), login.password(), login.jwt(), null),
                             null,
                             remote.denyImports(),
                             remote.denyExports()),

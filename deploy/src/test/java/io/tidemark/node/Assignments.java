@@ -1,24 +1,24 @@
 package io.tidemark.node;
 
 import io.tidemark.gateway.json.JsonBody;
-import io.tidemark.gateway.json.StreamConfigJson;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.StreamId;
+import io.tidemark.gateway.json.api.StreamConfigJson;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Checked;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfigRequest;
-import io.tidemark.stream.model.ConsumerConfigRules;
-import io.tidemark.stream.model.ServerLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfigRequest;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfigRequest;
+import io.tidemark.stream.model.config.ConsumerConfigRules;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.ServerLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRequest;
+import io.tidemark.stream.model.config.StreamConfigRules;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -27,16 +27,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Streams as the meta group would have placed them: number 7 is N7, of account A, on n1 and as many more as it has replicas. */
-final class Assignments {
-    static final ServerLimits CLUSTER = new ServerLimits(0, 0, 0, "C", ServerLimits.AccountLimits.NONE);
+public final class Assignments {
+    public static final ServerLimits CLUSTER = new ServerLimits(0, 0, 0, "C", ServerLimits.AccountLimits.NONE);
 
     private Assignments() {}
 
-    static PeerId peer(int node) {
+    public static PeerId peer(int node) {
         return new PeerId("n" + node, "00000001");
     }
 
-    static StreamAssignment stream(int number, int replicas) {
+    public static StreamAssignment stream(int number, int replicas) {
         String json = "{\"name\":\"N%d\",\"num_replicas\":%d}".formatted(number, replicas);
         StreamConfigRequest request = ((Checked.Accepted<StreamConfigRequest>)
                         StreamConfigJson.read(JsonBody.strict(Bytes.utf8(json))))
@@ -49,17 +49,17 @@ final class Assignments {
                 new StreamId("id" + number),
                 number,
                 new GroupId(new UUID(0, number)),
-                Replicas.founding(peers, 1),
+                Replicas.bootstrap(peers, 1),
                 "A",
                 config,
                 1,
                 1,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
     }
 
     /** The same with a consumer of that name, and no other. */
-    static StreamAssignment with(StreamAssignment stream, String consumer) {
+    public static StreamAssignment with(StreamAssignment stream, String consumer) {
         ConsumerConfig config = ((Checked.Accepted<ConsumerConfig>) ConsumerConfigRules.complete(
                         new ConsumerConfigRequest(ConsumerConfigRequest.EMPTY, "", "", false, false, List.of())
                                 .named(consumer),
@@ -67,10 +67,10 @@ final class Assignments {
                         CLUSTER,
                         consumer))
                 .config();
-        return stream.with(WantedConsumers.NONE.with(new WantedConsumer("id-" + consumer, config, 1, 2)), 2);
+        return stream.with(DesiredConsumers.NONE.with(new DesiredConsumer("id-" + consumer, config, 1, 2)), 2);
     }
 
-    static MetaImage image(StreamAssignment... streams) {
+    public static MetaImage image(StreamAssignment... streams) {
         return new MetaImage(
                 1,
                 "",

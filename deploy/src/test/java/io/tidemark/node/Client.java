@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The least that a client of a node needs: it asks, listens and publishes. */
 final class Client implements Closeable {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
     private static final AtomicInteger LAST_INBOX = new AtomicInteger();
 
     private final Socket socket;
@@ -23,7 +23,7 @@ final class Client implements Closeable {
     Client(Node node) {
         try {
             socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort());
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
             send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"protocol\":1}\r\nSUB " + inbox
                     + ".* 1\r\n");

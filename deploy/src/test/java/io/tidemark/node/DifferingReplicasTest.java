@@ -3,19 +3,20 @@ package io.tidemark.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.node.backend.StoreStack;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.raft.ratis.audit.AuditSchedule;
 import io.tidemark.raft.ratis.audit.AuditStatus.Agreement;
-import io.tidemark.raft.ratis.audit.Schedule;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.state.StreamReader;
-import io.tidemark.stream.state.StreamTables;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.StreamTables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,7 @@ class DifferingReplicasTest {
     private static final Duration POLL = Duration.ofMillis(30);
     private static final Duration SOON = Duration.ofMillis(250);
     private static final Duration NEVER = Duration.ofDays(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Map<RatisHost, Store> stores = new ConcurrentHashMap<>();
 
@@ -38,7 +39,7 @@ class DifferingReplicasTest {
     void twoEmptyReplicasAreRefilledAndThreeDifferentOnesMakeTheirNodesUnhealthy(@TempDir Path directory) {
         try (Nodes nodes = new Nodes(directory, (config, store, clock, transfer) -> {
             RatisHost host = RatisHost.open(config, store, clock, transfer);
-            host.audit().reschedule(new Schedule(POLL, NEVER, NEVER, NEVER));
+            host.audit().reschedule(new AuditSchedule(POLL, NEVER, NEVER, NEVER));
             stores.put(host, store);
             return host;
         })) {
@@ -48,14 +49,14 @@ class DifferingReplicasTest {
                     nodes.start("b", "--routes", Nodes.routes(first)),
                     nodes.start("c", "--routes", Nodes.routes(first)));
             StreamAssignment stream = create(first);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> all.stream().allMatch(node -> messages(node, stream) == 1));
 
             all.subList(0, 2).forEach(node -> empty(node, stream));
-            stores.keySet().forEach(host -> host.audit().reschedule(new Schedule(POLL, SOON, SOON, SOON)));
+            stores.keySet().forEach(host -> host.audit().reschedule(new AuditSchedule(POLL, SOON, SOON, SOON)));
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> all.stream()
                             .allMatch(node -> messages(node, stream) == 1
@@ -69,7 +70,7 @@ class DifferingReplicasTest {
                 content.write(batch);
             }
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(all)
                             .allSatisfy(node -> assertThat(
                                             stack(node).health().trouble().orElse(""))

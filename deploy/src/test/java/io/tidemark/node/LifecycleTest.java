@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.node.config.CommandLine;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.process.MemoryWatch;
 import io.tidemark.raft.ratis.RatisHost;
 import io.tidemark.storage.StorageException;
 import java.io.IOException;

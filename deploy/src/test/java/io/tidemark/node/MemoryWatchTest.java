@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.node.config.CommandLine;
-import io.tidemark.storage.MemoryErrors;
+import io.tidemark.node.process.FatalErrors;
+import io.tidemark.node.process.HeapReserve;
+import io.tidemark.node.process.MemoryWatch;
+import io.tidemark.storage.runtime.MemoryErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -48,7 +51,7 @@ class MemoryWatchTest {
     }
 
     private void lackThreads() {
-        await().atMost(Program.PATIENCE).until(() -> memory.takeOn(new OutOfMemoryError(NO_THREAD)));
+        await().atMost(Program.TIMEOUT).until(() -> memory.takeOn(new OutOfMemoryError(NO_THREAD)));
     }
 
     @Test
@@ -62,7 +65,7 @@ class MemoryWatchTest {
 
         lackThreads();
 
-        assertThat(status).succeedsWithin(Program.PATIENCE).isEqualTo(Lifecycle.START_AGAIN);
+        assertThat(status).succeedsWithin(Program.TIMEOUT).isEqualTo(Lifecycle.START_AGAIN);
         assertThat(ended).isEmpty();
         try (Node again = start("-js", "-sd", directory.toString());
                 RawClient client = new RawClient(again.clientPort(), ANYBODY)) {
@@ -133,7 +136,7 @@ class MemoryWatchTest {
             throw new IllegalStateException(lack);
         });
 
-        assertThat(reported).succeedsWithin(Program.PATIENCE).isSameAs(lack);
+        assertThat(reported).succeedsWithin(Program.TIMEOUT).isSameAs(lack);
         timer.shutdown();
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.node;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.node.config.CommandLine;
+import io.tidemark.node.process.StartException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

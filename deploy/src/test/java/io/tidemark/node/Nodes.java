@@ -1,5 +1,6 @@
 package io.tidemark.node;
 
+import io.tidemark.node.backend.HostFactory;
 import io.tidemark.node.config.CommandLine;
 import io.tidemark.raft.ratis.RatisHost;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Nodes in this process, each on ports of its own; closed together. */
 final class Nodes implements AutoCloseable {
-    private static final long PATIENCE_NANOS = 90_000_000_000L;
+    private static final long TIMEOUT_NANOS = 90_000_000_000L;
 
     private final Path directory;
     private final HostFactory hosts;
@@ -77,7 +78,7 @@ final class Nodes implements AutoCloseable {
 
     /** Asks until the answer is as expected, and returns it. */
     static String ask(Client client, String subject, String body, Predicate<String> expected) {
-        long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
+        long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
         String answer = client.request(subject, body);
         while (!expected.test(answer)) {
             if (System.nanoTime() - deadlineNanos > 0) {

@@ -56,14 +56,14 @@ class OperatorClusterTest {
             Node cache = nodes.startPlain("b", configure("b", resolver("cache"), "system"));
             configure("b", resolver("cache") + "cluster { routes: [\"" + Nodes.routes(full) + "\"] }", "system");
             assertThat(cache.reload()).isEmpty();
-            await().atMost(Program.PATIENCE).until(() -> Nodes.linkedTo(full).contains("b"));
+            await().atMost(Program.TIMEOUT).until(() -> Nodes.linkedTo(full).contains("b"));
 
             try (RawClient reader = connect(full, "reader");
-                    RawClient writer = await().atMost(Program.PATIENCE)
+                    RawClient writer = await().atMost(Program.TIMEOUT)
                             .ignoreExceptions()
                             .until(() -> connect(cache, "writer"), Objects::nonNull)) {
                 reader.subscribe("news");
-                await().atMost(Program.PATIENCE).until(() -> {
+                await().atMost(Program.TIMEOUT).until(() -> {
                     writer.send("PUB news 0\r\n\r\n");
                     reader.send("PUB news 3\r\nown\r\n");
                     return reader.message().equals("news ");

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * before each field: a blank where nats-server 2.15.1 shows the same, {@code -} for what only nats-server shows, {@code +} for
  * what only Tidemark shows.
  */
-record PageFields(Map<String, String> values) {
+public record PageFields(Map<String, String> values) {
     /** Counts what other tests have asked for. */
     private static final String ASKED = "http_req_stats";
 
@@ -30,7 +30,7 @@ record PageFields(Map<String, String> values) {
                     + "subscriptions|total|num_[a-z]+|[a-z_]*_msgs|[a-z_]*_bytes|msgs|bytes|cache_hit_rate|[a-z]+_fanout|sid|stop)");
 
     /** @param pretty JSON with a field on each line */
-    static PageFields of(String pretty) {
+    public static PageFields of(String pretty) {
         Map<String, String> values = new LinkedHashMap<>();
         Deque<String> path = new ArrayDeque<>();
         pretty.lines().forEach(line -> {
@@ -61,16 +61,16 @@ record PageFields(Map<String, String> values) {
     }
 
     /** The recorded page, as nats-server showed it and as Tidemark is to show it. */
-    static List<String> recorded(String name) throws IOException {
+    public static List<String> recorded(String name) throws IOException {
         return Files.readAllLines(file(name));
     }
 
-    static Path file(String name) {
+    public static Path file(String name) {
         return Path.of("src", "test", "resources", "pages", name + ".txt");
     }
 
     /** This page beside that of nats-server, in the form that is recorded. */
-    List<String> beside(PageFields original) {
+    public List<String> beside(PageFields original) {
         Map<String, String> lines = new TreeMap<>();
         original.values.forEach((field, value) -> {
             boolean isSame = value.equals(values.get(field));
@@ -83,7 +83,7 @@ record PageFields(Map<String, String> values) {
     }
 
     /** What nats-server showed when the page was recorded. */
-    static PageFields original(List<String> recorded) {
+    public static PageFields original(List<String> recorded) {
         return new PageFields(recorded.stream()
                 .filter(line -> !line.startsWith("+ "))
                 .map(line -> line.substring(2).split(" ", 2))

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The program as users start it: the launcher, on a distribution of this build's classes. Ends what it started. */
-final class Program implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+public final class Program implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Path bin;
     private final Path lib;
@@ -104,7 +104,7 @@ final class Program implements AutoCloseable {
 
     /** Waits for the end: the exit status. */
     static int end(Process process) throws InterruptedException {
-        if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("still running: " + process.info());
         }
         return process.exitValue();
@@ -123,7 +123,7 @@ final class Program implements AutoCloseable {
 
     /** Waits until the file contains this text; returns the whole file. */
     static String awaitText(Path file, String text) {
-        return await().atMost(PATIENCE).until(() -> read(file), content -> content.contains(text));
+        return await().atMost(TIMEOUT).until(() -> read(file), content -> content.contains(text));
     }
 
     private static String read(Path file) {

@@ -142,7 +142,7 @@ class ProgramTest {
         Program.awaitText(log, "File log re-opened");
         assertThat(program.run(name, "--signal=stop=" + pidFile())).isEqualTo(new Program.Ended(0, ""));
 
-        await().atMost(Program.PATIENCE).until(() -> !server.isAlive());
+        await().atMost(Program.TIMEOUT).until(() -> !server.isAlive());
         assertThat(log).content().doesNotContain("Exiting");
     }
 

@@ -8,23 +8,23 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /** A client on a plain socket. */
-final class RawClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
+public final class RawClient implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final InputStream in;
     private int inboxes;
 
-    RawClient(int port, String connect) throws IOException {
+    public RawClient(int port, String connect) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
         line();
         send("CONNECT " + connect + "\r\nPING\r\n");
         awaitLine("PONG");
     }
 
-    void send(String text) throws IOException {
+    public void send(String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -42,7 +42,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Reads on until a line begins so. */
-    String awaitLine(String begin) throws IOException {
+    public String awaitLine(String begin) throws IOException {
         String line = line();
         while (!line.startsWith(begin)) {
             line = line();
@@ -51,20 +51,20 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Subscribes; messages are read by {@link #message}. */
-    void subscribe(String subject) throws IOException {
+    public void subscribe(String subject) throws IOException {
         send("SUB " + subject + " " + ++inboxes + "\r\nPING\r\n");
         awaitLine("PONG");
     }
 
     /** The next message: its subject, a blank, its payload. */
-    String message() throws IOException {
+    public String message() throws IOException {
         String[] parts = awaitLine("MSG ").split(" ");
         byte[] payload = in.readNBytes(Integer.parseInt(parts[parts.length - 1]));
         return parts[1] + " " + new String(payload, StandardCharsets.UTF_8);
     }
 
     /** The payload of the first answer. */
-    String request(String subject, String payload) throws IOException {
+    public String request(String subject, String payload) throws IOException {
         String inbox = "answers." + ++inboxes;
         send("SUB " + inbox + " " + inboxes + "\r\nUNSUB " + inboxes + " 1\r\n");
         send("PUB " + subject + " " + inbox + " " + payload.length() + "\r\n" + payload + "\r\n");

@@ -39,7 +39,7 @@ class RestartTest {
     }
 
     @Test
-    void aNodeWithoutItsFellowFoundersIsAliveButNotHealthy() throws IOException {
+    void aNodeWithoutItsFellowInitialMembersIsAliveButNotHealthy() throws IOException {
         Path file = Files.writeString(directory.resolve("node.conf"), """
                 cluster { name: c, listen: "127.0.0.1:-1", founders: [a, b, c] }
                 accounts { $SYS { users: [{user: sys, password: pw}] } }
@@ -64,7 +64,7 @@ class RestartTest {
         try (Node node = new Node(Main.read(line), () -> Main.read(line))) {
             long began = System.nanoTime();
             CompletableFuture<Void> start = CompletableFuture.runAsync(node::start);
-            await().atMost(Program.PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> node.monitorPort() > 0);
+            await().atMost(Program.TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> node.monitorPort() > 0);
 
             URI uri = URI.create("http://127.0.0.1:" + node.monitorPort() + "/varz");
             String page = http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())

@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A node in this JVM, on free ports of this machine, with three accounts: the system's, one with JetStream, one without. */
-final class RunningNode implements AutoCloseable {
-    static final String SYSTEM = "{\"user\":\"sys\",\"pass\":\"pw\"}";
-    static final String WITH_STREAMS =
+public final class RunningNode implements AutoCloseable {
+    public static final String SYSTEM = "{\"user\":\"sys\",\"pass\":\"pw\"}";
+    public static final String WITH_STREAMS =
             "{\"user\":\"a\",\"pass\":\"pw\",\"name\":\"test\",\"lang\":\"none\",\"version\":\"1\"}";
-    static final String WITHOUT = "{\"user\":\"b\",\"pass\":\"pw\"}";
+    public static final String WITHOUT = "{\"user\":\"b\",\"pass\":\"pw\"}";
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Path file;
     private final Node node;
     private final int monitorPort;
 
-    RunningNode(Path directory) throws IOException {
+    public RunningNode(Path directory) throws IOException {
         file = directory.resolve("node.conf");
 
         Files.writeString(file, """
@@ -50,7 +50,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Changes the first such text of the configuration file, and has the node read it again: says what is wrong with it. */
-    Optional<String> reload(String old, String changed) throws IOException {
+    public Optional<String> reload(String old, String changed) throws IOException {
         String text = Files.readString(file);
         if (!text.contains(old)) {
             throw new IllegalArgumentException("not in the file: " + old);
@@ -59,11 +59,11 @@ final class RunningNode implements AutoCloseable {
         return node.reload();
     }
 
-    RawClient connect(String as) throws IOException {
+    public RawClient connect(String as) throws IOException {
         return new RawClient(node.clientPort(), as);
     }
 
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(String path) throws IOException, InterruptedException {
         URI uri = URI.create(
                 "http://" + InetAddress.getLoopbackAddress().getHostAddress() + ":" + monitorPort + "/" + path);
         return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());

@@ -1,6 +1,6 @@
 package io.tidemark.meta;
 
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.stream.Stream;
 
 /** How much accounts may reserve by their streams' {@code max_bytes}, which the meta group doesn't store. Any thread. */

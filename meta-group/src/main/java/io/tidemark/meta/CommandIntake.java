@@ -1,10 +1,14 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.NodeLoads;
 import io.tidemark.meta.leader.Placement;
 import io.tidemark.meta.leader.PlacementPolicy;
@@ -20,9 +24,9 @@ import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.storage.View;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamPlacement;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -51,16 +55,16 @@ final class CommandIntake {
     private final MetaGroup.Mode mode;
     private final PlacementPolicy policy;
     private final Supplier<MetaImage> images;
-    private final Gathering gathering;
-    private final CopyCycles cycles;
-    final AccountClaims claims;
+    private final ArrivingNodes gathering;
+    private final SourceCycles cycles;
+    final AccountReservationCheck claims;
     private final Executor imageThread;
 
     /** The groups of new streams that are on their way into the image. */
     private final AtomicInteger comingGroups = new AtomicInteger();
 
     /** Of all accounts: they share the nodes' room. Guarded by itself. */
-    private final ComingStreams comingReservations = new ComingStreams();
+    private final ProposedStreams comingReservations = new ProposedStreams();
 
     CommandIntake(
             Supplier<PeerId> self,
@@ -70,7 +74,7 @@ final class CommandIntake {
             PlacementPolicy policy,
             Supplier<MetaImage> images,
             Executor imageThread,
-            Gathering gathering) {
+            ArrivingNodes gathering) {
         this.imageThread = imageThread;
         this.self = self;
         this.link = link;
@@ -79,8 +83,8 @@ final class CommandIntake {
         this.policy = policy;
         this.images = images;
         this.gathering = gathering;
-        cycles = new CopyCycles(images);
-        claims = new AccountClaims(self, images);
+        cycles = new SourceCycles(images);
+        claims = new AccountReservationCheck(self, images);
     }
 
     /** Judges and completes the command, and proposes it where nothing speaks against it. */
@@ -322,8 +326,8 @@ final class CommandIntake {
     }
 
     private CompletableFuture<MetaResponse> noPeers(StreamAssignment stream, StreamConfig config, Move.Wish wish) {
-        boolean isOneFreeSoon = stream.replicas().healing().entrySet().stream()
-                .anyMatch(peer -> peer.getValue() == Replicas.Healing.RETIRED
+        boolean isOneFreeSoon = stream.replicas().recovery().entrySet().stream()
+                .anyMatch(peer -> peer.getValue() == Replicas.Recovery.RETIRED
                         && live().contains(peer.getKey().node()));
         if (isOneFreeSoon) {
             return stillMoving();
@@ -389,7 +393,7 @@ final class CommandIntake {
     private static CompletableFuture<MetaResponse> proposed(Group<MetaCommand, MetaReply> member, MetaCommand command) {
         return member.propose(command).thenApply(reply -> {
             if (reply.revision() > 0) {
-                member.spreadCommit();
+                member.broadcastCommit();
             }
             return new MetaResponse.Replied(reply);
         });

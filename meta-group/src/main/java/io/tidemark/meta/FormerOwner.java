@@ -1,10 +1,12 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.tidemark.meta;
 
+import io.tidemark.meta.image.MetaImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,19 +1,23 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaRequest;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
-import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -149,7 +153,7 @@ final class MetaChanges implements MetaClient {
                         () -> image().stream(found.number())
                                 .flatMap(now ->
                                         Optional.ofNullable(now.consumers().get(consumer)))
-                                .map(WantedConsumer::id),
+                                .map(DesiredConsumer::id),
                         JetStreamApiError.CONSUMER_NOT_FOUND,
                         id -> member.submit(new MetaCommand.DeleteConsumer(found.id(), id, 0))));
     }

@@ -2,10 +2,14 @@ package io.tidemark.meta;
 
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,12 +1,13 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.command.CallCodec;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaRequest;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.state.MetaStateMachine;
 import io.tidemark.meta.state.MetaTables;
@@ -52,9 +53,9 @@ public final class MetaGroup {
     private final MetaClient client;
     private final PlacementPolicy policy;
     private final ImageFeed feed;
-    private final HandOvers handOvers;
+    private final LeadershipTransfers handOvers;
     private final CommandIntake intake;
-    private final ChangeArrival arrival;
+    private final ChangePropagation arrival;
     private final List<Runnable> leadershipWatchers = new ArrayList<>();
     private volatile @Nullable Group<MetaCommand, MetaReply> group;
     private volatile boolean current;
@@ -77,11 +78,11 @@ public final class MetaGroup {
         this.thread = thread;
         this.client = new MetaChanges(this, random);
         this.policy = policy;
-        this.handOvers = new HandOvers(host::transferLeadership, thread);
+        this.handOvers = new LeadershipTransfers(host::transferLeadership, thread);
         this.feed = new ImageFeed(thread);
-        Gathering gathering = new Gathering(thread);
+        ArrivingNodes gathering = new ArrivingNodes(thread);
         this.intake = new CommandIntake(host::self, link, random, mode, policy, feed::image, thread, gathering);
-        this.arrival = new ChangeArrival(feed, link, thread, this::connectedPeers);
+        this.arrival = new ChangePropagation(feed, link, thread, this::connectedPeers);
         watchLeadership(gathering::changed);
         feed.watch(image -> gathering.nodesAre(image.nodes().keySet()));
     }
@@ -94,11 +95,11 @@ public final class MetaGroup {
     /**
      * Runs this node's member; complete when the image of what it holds is published.
      *
-     * @param founders the first members where the group is being formed; empty for one that exists
+     * @param initialMembers the first members where the group is being formed; empty for one that exists
      */
-    public CompletableFuture<Void> start(GroupId id, List<Peer> founders) {
+    public CompletableFuture<Void> start(GroupId id, List<Peer> initialMembers) {
         MetaStateMachine machine = new MetaStateMachine();
-        return host.start(new GroupSpec<>(id, "meta", founders, machine, new Listener(machine)))
+        return host.start(new GroupSpec<>(id, "meta", initialMembers, machine, new Listener(machine)))
                 .thenComposeAsync(
                         started -> {
                             group = started;
@@ -258,7 +259,7 @@ public final class MetaGroup {
         return UnavailableException.causeOf(failure) instanceof UnavailableException unavailable ? unavailable : null;
     }
 
-    public HandOvers handOvers() {
+    public LeadershipTransfers handOvers() {
         return handOvers;
     }
 

@@ -1,9 +1,11 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaRequest;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupHost;
 import io.tidemark.raft.GroupStatus;
@@ -18,7 +20,7 @@ final class StepDowns {
 
     /** Called on the node that is believed to lead the group. */
     static CompletableFuture<MetaResponse> answer(
-            GroupHost host, HandOvers handOvers, MetaImage image, MetaRequest.StepDown request) {
+            GroupHost host, LeadershipTransfers handOvers, MetaImage image, MetaRequest.StepDown request) {
         GroupStatus status = host.find(request.group()).map(Group::status).orElse(null);
         if (status == null || !status.leadership().isLeader()) {
             return CompletableFuture.completedFuture(

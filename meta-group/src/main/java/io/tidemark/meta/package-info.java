@@ -1,5 +1,5 @@
 /**
- * What should exist: {@link io.tidemark.meta.MetaImage} is the immutable picture of it that every node has, {@code
+ * What should exist: {@link io.tidemark.meta.image.MetaImage} is the immutable picture of it that every node has, {@code
  * MetaClient} the way to change it.
  */
 @NullMarked

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a change that takes something over is answered. The former owners' replicas live on other nodes, played here. */
 class FormerOwnersTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @TempDir
     private Path directory;
@@ -33,7 +35,7 @@ class FormerOwnersTest {
     @BeforeEach
     void start() throws Exception {
         node = new SingleNode(directory, new MemoryStore(), 1);
-        node.joinedCluster().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         for (String other : List.of("n2", "n3", "n4")) {
             answer(node.meta().submit(new MetaCommand.PutNode(Samples.node(other))));
         }
@@ -237,7 +239,7 @@ class FormerOwnersTest {
             }
         });
         node.meta().client().deleteStream(ACCOUNT, name);
-        shown.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        shown.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private void shown(String name) throws Exception {
@@ -247,7 +249,7 @@ class FormerOwnersTest {
                 shown.complete(image);
             }
         });
-        shown.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        shown.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** One of three is no majority, two are. */
@@ -296,6 +298,6 @@ class FormerOwnersTest {
     }
 
     private static MetaReply answer(CompletableFuture<MetaReply> reply) throws Exception {
-        return reply.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return reply.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

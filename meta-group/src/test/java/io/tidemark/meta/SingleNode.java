@@ -1,10 +1,11 @@
 package io.tidemark.meta;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.founding.Announcement;
-import io.tidemark.meta.founding.Membership;
-import io.tidemark.meta.founding.Neighbours;
-import io.tidemark.meta.founding.NodeIdentity;
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.meta.bootstrap.Membership;
+import io.tidemark.meta.bootstrap.Neighbours;
+import io.tidemark.meta.bootstrap.NodeIdentity;
+import io.tidemark.meta.image.Capacity;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.reconcile.Reconciler;
 import io.tidemark.meta.reconcile.StreamHosting;
@@ -21,7 +22,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.memory.MemoryStore;
-import io.tidemark.stream.model.StoreLimits;
+import io.tidemark.stream.model.config.StoreLimits;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -35,22 +36,22 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** A node without a cluster: its meta group, membership and reconciler on groups of one. */
-final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoCloseable {
+public final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final LocalHost host;
     private final MetaGroup meta;
     private final CompletableFuture<Void> joined;
 
-    SingleNode(Path directory, MemoryStore store, long seed) {
+    public SingleNode(Path directory, MemoryStore store, long seed) {
         this(directory, store, seed, StoreLimits.UNLIMITED);
     }
 
-    SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits) {
+    public SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits) {
         this(directory, store, seed, limits, Capacity.UNKNOWN);
     }
 
-    SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits, Capacity capacity) {
+    public SingleNode(Path directory, MemoryStore store, long seed, StoreLimits limits, Capacity capacity) {
         SplittableRandom random = new SplittableRandom(seed);
         NodeIdentity identity = NodeIdentity.open(directory, "n1", random);
         host = new LocalHost(identity.peer(), store);
@@ -61,7 +62,7 @@ final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoClose
         new Reconciler(meta, host, this, this, thread).start();
     }
 
-    MetaGroup meta() {
+    public MetaGroup meta() {
         return meta;
     }
 
@@ -69,7 +70,7 @@ final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoClose
         return host;
     }
 
-    CompletableFuture<Void> joinedCluster() {
+    public CompletableFuture<Void> joinedCluster() {
         return joined;
     }
 
@@ -116,9 +117,9 @@ final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoClose
     public void watch(Runnable changed) {}
 
     @Override
-    public GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> founders) {
+    public GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> initialMembers) {
         return new GroupSpec<>(
-                stream.group(), stream.config().name(), founders, new MetaStateMachine(), new SilentListener<>());
+                stream.group(), stream.config().name(), initialMembers, new MetaStateMachine(), new SilentListener<>());
     }
 
     @Override

@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.raft.GroupId;
 import io.tidemark.storage.memory.MemoryStore;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.model.StreamOrigins;
-import io.tidemark.stream.model.StreamSource;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StreamOrigins;
+import io.tidemark.stream.model.config.StreamSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SingleNodeTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @TempDir
     private Path directory;
@@ -38,7 +39,7 @@ class SingleNodeTest {
     @BeforeEach
     void start() throws Exception {
         node = new SingleNode(directory, store, 1);
-        node.joinedCluster().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @AfterEach
@@ -114,7 +115,7 @@ class SingleNodeTest {
     void whatTheNodeHasNoRoomForIsRefused() throws Exception {
         node.close();
         node = new SingleNode(directory, store, 1, new StoreLimits(50, 100));
-        node.joinedCluster().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         while (!node.meta().leads()) {
             Thread.onSpinWait(); // Having started again, it knows its cluster before it leads it.
         }
@@ -157,7 +158,7 @@ class SingleNodeTest {
 
         assertThat(answer(node.meta().client().deleteStream(ACCOUNT, "A"))).isInstanceOf(MetaReply.Done.class);
 
-        buried.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        buried.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(node.host().destroyed()).containsExactly(group);
         assertThat(nextEvent()).isEqualTo("stopped");
     }
@@ -204,7 +205,7 @@ class SingleNodeTest {
 
         node = new SingleNode(directory, store, 2);
 
-        node.joinedCluster().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(nextEvent()).isEqualTo("started A");
         assertThat(node.meta().image()).isEqualTo(before);
     }
@@ -216,7 +217,7 @@ class SingleNodeTest {
         node = new SingleNode(directory, new MemoryStore(), 2);
 
         assertThat(node.joinedCluster())
-                .failsWithin(java.time.Duration.ofSeconds(PATIENCE_SECONDS))
+                .failsWithin(java.time.Duration.ofSeconds(TIMEOUT_SECONDS))
                 .withThrowableThat()
                 .withMessageContaining("isn't on this node's disk any more");
     }
@@ -229,10 +230,10 @@ class SingleNodeTest {
     }
 
     private @org.jspecify.annotations.Nullable String nextEvent() throws InterruptedException {
-        return node.events().poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return node.events().poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static MetaReply answer(CompletableFuture<MetaReply> reply) throws Exception {
-        return reply.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return reply.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

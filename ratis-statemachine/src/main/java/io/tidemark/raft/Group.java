@@ -39,7 +39,7 @@ public interface Group<C extends Command, R> {
      * On the leader: tells the others now what is committed, so that they apply it without waiting for the next entry or
      * heartbeat. For groups that are quiet, and whose followers act on what they apply. A hint that may be lost.
      */
-    default void spreadCommit() {}
+    default void broadcastCommit() {}
 
     GroupStatus status();
 }

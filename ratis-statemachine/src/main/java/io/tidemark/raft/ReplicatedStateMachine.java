@@ -49,7 +49,7 @@ public interface ReplicatedStateMachine<C extends Command, R, E> {
     }
 
     /** What a content holds, by stream number. Any thread: it uses nothing but its argument. */
-    default Map<Integer, Holding> holdings(Reads content) {
+    default Map<Integer, ReplicaExtent> holdings(Reads content) {
         return Map.of();
     }
 }

@@ -1,6 +1,10 @@
 package io.tidemark.stream;
 
-import io.tidemark.stream.leader.AdvisorySink;
+import io.tidemark.stream.leader.context.AdvisorySink;
+import io.tidemark.stream.port.InactiveConsumers;
+import io.tidemark.stream.port.Outbox;
+import io.tidemark.stream.port.SourceStreams;
+import io.tidemark.stream.port.StreamCommandSender;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -29,8 +33,8 @@ public record GroupRuntime(
         Outbox outbox,
         AdvisorySink advisories,
         InactiveConsumers inactive,
-        OriginStreams origins,
-        StreamPost post) {
+        SourceStreams origins,
+        StreamCommandSender post) {
     static final long RESTART_NANOS = 1_000_000_000L;
 
     long seed() {

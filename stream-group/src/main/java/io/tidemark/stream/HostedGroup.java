@@ -11,14 +11,14 @@ import io.tidemark.stream.LocalStreams.LeaderWatcher;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.leader.BlockCache;
-import io.tidemark.stream.leader.Retirement;
+import io.tidemark.stream.leader.StepDownReason;
 import io.tidemark.stream.leader.StreamLeader;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.state.Departure;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.state.GroupSplit;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -45,7 +45,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private final String name;
     private final GroupRuntime runtime;
     private final BlockCache blocks;
-    private final WaitingPages pages;
+    private final SourcePageBudget pages;
     private final StoreUsage usage;
     private final LeaderWatcher watcher;
     private final Map<Integer, HostedStream> streams = new ConcurrentSkipListMap<>();
@@ -54,7 +54,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private final Map<Integer, CompletableFuture<Void>> departures = new ConcurrentHashMap<>();
 
     /** What its streams held when they were last asked; owned by whoever asks. */
-    private final Map<Integer, Held> held = new TreeMap<>();
+    private final Map<Integer, ReplicaUsage> held = new TreeMap<>();
     /** Streams whose size may have changed since it was looked at. */
     private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +69,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
             Set<Integer> streams,
             GroupRuntime runtime,
             BlockCache blocks,
-            WaitingPages pages,
+            SourcePageBudget pages,
             StoreUsage usage,
             LeaderWatcher watcher) {
         this.name = name;
@@ -100,10 +100,10 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     }
 
     /** Ignored where the stream isn't in this group (any more). */
-    void wanted(int number, WantedStream wanted) {
+    void desired(int number, DesiredStream desired) {
         HostedStream stream = streams.get(number);
         if (stream != null) {
-            stream.wanted(wanted);
+            stream.desired(desired);
         }
     }
 
@@ -186,7 +186,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         if (attached != null && !departures.isEmpty()) {
             try (View view = attached.localView()) {
                 departures.forEach((stream, departure) -> {
-                    if (Departure.isDone(view, stream)) {
+                    if (GroupSplit.isDone(view, stream)) {
                         departure.complete(null);
                     }
                 });
@@ -214,7 +214,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     }
 
     /** Its streams' consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire(Retirement why) {
+    CompletableFuture<?> retire(StepDownReason why) {
         return CompletableFuture.allOf(
                 streams.values().stream().map(stream -> stream.retire(why)).toArray(CompletableFuture<?>[]::new));
     }
@@ -247,12 +247,12 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         if (!held.containsKey(stream)) {
             held();
         }
-        Held known = held.get(stream);
+        ReplicaUsage known = held.get(stream);
         return known == null ? null : known.storage();
     }
 
     /** What each of its streams holds here, by number, leader or not. One thread at a time. */
-    Map<Integer, Held> held() {
+    Map<Integer, ReplicaUsage> held() {
         Group<StreamEntry, StreamReply> attached = group;
         if (attached == null || isOver) {
             return Map.of();
@@ -273,19 +273,19 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
                     .forEach(stream -> look(stream, new StreamReader(view, stream)));
         } catch (RuntimeException e) {
             // It is being stopped, or is damaged: that is another's to say, and no other stream's trouble.
-            LOG.debug("can't look what is held group={}", name, e);
+            LOG.debug("can't read a stream's storage usage group={}", name, e);
             changed.addAll(numbers);
         }
     }
 
     private void look(int stream, StreamReader reader) {
-        Held before = held.get(stream);
+        ReplicaUsage before = held.get(stream);
         StreamConfig config = before == null ? reader.config() : null;
         Storage storage = before != null ? before.storage() : config == null ? null : config.storage();
         if (storage != null) {
             long staged = reader.stagedBytes();
             long deadLetters = reader.deadLetterBytes();
-            held.put(stream, new Held(storage, reader.bytes() + staged, deadLetters));
+            held.put(stream, new ReplicaUsage(storage, reader.bytes() + staged, deadLetters));
             if (staged + deadLetters > 0) {
                 changed.add(stream); // They may go without an effect.
             }

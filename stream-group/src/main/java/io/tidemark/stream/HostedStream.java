@@ -8,14 +8,15 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
-import io.tidemark.stream.leader.BlockCache;
-import io.tidemark.stream.leader.LeaderLog;
-import io.tidemark.stream.leader.OriginReader;
-import io.tidemark.stream.leader.Retirement;
+import io.tidemark.stream.leader.StepDownReason;
 import io.tidemark.stream.leader.StreamLeader;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamSource;
+import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.leader.sourcing.SourceReader;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.port.SourceStreams;
 import io.tidemark.stream.state.Proposals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,14 +38,14 @@ final class HostedStream {
     private final int number;
     private final GroupRuntime runtime;
     private final BlockCache blocks;
-    private final WaitingPages pages;
+    private final SourcePageBudget pages;
     private final Guard guard;
-    private final SerialRunner runner;
-    private final Doze doze = new Doze();
+    private final SerialExecutor runner;
+    private final WakeupCoalescer wakeups = new WakeupCoalescer();
 
     // Owned by the runner.
     private @Nullable StreamLeader leader;
-    private @Nullable WantedStream wanted;
+    private @Nullable DesiredStream desired;
     /** Null while this node doesn't lead. */
     private @Nullable Group<StreamEntry, StreamReply> led;
 
@@ -62,13 +63,13 @@ final class HostedStream {
                 StreamCommand command, Function<StreamCommand, CompletableFuture<StreamReply>> propose);
     }
 
-    HostedStream(int number, GroupRuntime runtime, BlockCache blocks, WaitingPages pages, Guard guard) {
+    HostedStream(int number, GroupRuntime runtime, BlockCache blocks, SourcePageBudget pages, Guard guard) {
         this.number = number;
         this.runtime = runtime;
         this.blocks = blocks;
         this.pages = pages;
         this.guard = guard;
-        runner = new SerialRunner(runtime.pool(), this::advance, runtime.outbox()::together);
+        runner = new SerialExecutor(runtime.pool(), this::advance, runtime.outbox()::together);
     }
 
     /**
@@ -101,7 +102,7 @@ final class HostedStream {
     }
 
     /** Its consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire(Retirement why) {
+    CompletableFuture<?> retire(StepDownReason why) {
         CompletableFuture<Void> retired = new CompletableFuture<>();
         withLeader(present -> {
             if (present == null) {
@@ -114,10 +115,10 @@ final class HostedStream {
     }
 
     /** What the meta group wants; an older image's is ignored. */
-    void wanted(WantedStream newWanted) {
+    void desired(DesiredStream newDesired) {
         runner.execute(() -> {
-            if (wanted == null || wanted.metaRevision() <= newWanted.metaRevision()) {
-                want(newWanted);
+            if (desired == null || desired.metaRevision() <= newDesired.metaRevision()) {
+                want(newDesired);
             }
         });
     }
@@ -129,18 +130,18 @@ final class HostedStream {
     void confirm(long metaRevision) {
         if (!isReady) {
             runner.execute(() -> {
-                if (wanted != null && wanted.metaRevision() < metaRevision) {
-                    want(wanted.at(metaRevision));
+                if (desired != null && desired.metaRevision() < metaRevision) {
+                    want(desired.at(metaRevision));
                 }
             });
         }
     }
 
-    private void want(WantedStream newWanted) {
-        wanted = newWanted;
-        mayRetainByInterest = newWanted.config().retention() == StreamConfig.Retention.INTEREST;
+    private void want(DesiredStream newDesired) {
+        desired = newDesired;
+        mayRetainByInterest = newDesired.config().retention() == StreamConfig.Retention.INTEREST;
         if (leader != null) {
-            leader.wanted(newWanted);
+            leader.desired(newDesired);
         }
     }
 
@@ -157,14 +158,14 @@ final class HostedStream {
     /** What applied commands want its leader to know, in order. */
     void applied(List<StreamEffect> effects) {
         runner.defer(() -> {
-            doze.heard();
+            wakeups.heard();
             for (StreamEffect effect : effects) {
                 if (leader != null) {
                     leader.applied(effect, nowNanos());
                 }
             }
         });
-        if (!doze.outlasts(effects)) {
+        if (!wakeups.outlasts(effects)) {
             runner.wake();
         }
     }
@@ -174,8 +175,8 @@ final class HostedStream {
     private void start(Group<StreamEntry, StreamReply> group) {
         StreamLeader started = new StreamLeader(number, new Log(group), ports(), runtime.seed(), nowNanos());
         leader = started;
-        if (wanted != null) {
-            started.wanted(wanted);
+        if (desired != null) {
+            started.desired(desired);
         }
     }
 
@@ -204,12 +205,12 @@ final class HostedStream {
                         .whenComplete((reply, failure) -> runner.execute(() -> then.accept(reply, failure))));
     }
 
-    private OriginReader.Origin open(String account, StreamConfig copy, StreamSource source) {
-        OriginStreams.Origin origin = runtime.origins().open(account, copy, source);
-        return new OriginReader.Origin() {
+    private SourceReader.Origin open(String account, StreamConfig copy, StreamSource source) {
+        SourceStreams.Origin origin = runtime.origins().open(account, copy, source);
+        return new SourceReader.Origin() {
             @Override
             public void read(
-                    MessageSelector selector, BiConsumer<OriginStreams.@Nullable Page, @Nullable Throwable> then) {
+                    MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then) {
                 origin.read(selector).whenComplete((page, failure) -> {
                     if (failure == null) {
                         pages.hand(page, runner, then);
@@ -242,7 +243,7 @@ final class HostedStream {
         StreamLeader present = leader;
         long deadline = present == null ? Long.MAX_VALUE : advance(present);
         isReady = leader != null && leader.isReady();
-        deadline = Math.min(deadline, doze.after(leader == null || leader.awaitsMessages(), nowNanos()));
+        deadline = Math.min(deadline, wakeups.after(leader == null || leader.awaitsMessages(), nowNanos()));
         if (deadline == Long.MIN_VALUE) {
             runner.execute(() -> {});
         } else if (deadline < scheduledAtNanos || present == null) {

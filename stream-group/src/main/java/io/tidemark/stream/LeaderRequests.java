@@ -17,16 +17,16 @@ import io.tidemark.stream.command.StreamRequest.DescribeStream;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.leader.BlockCache;
 import io.tidemark.stream.leader.StreamLeader;
+import io.tidemark.stream.leader.context.BlockCache;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StreamConfig;
 import io.tidemark.stream.model.StreamState;
-import io.tidemark.stream.model.Subject;
-import io.tidemark.stream.model.SubjectFilter;
-import io.tidemark.stream.state.Departure;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.GroupSplit;
 import io.tidemark.stream.state.Proposals;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -68,7 +68,7 @@ final class LeaderRequests {
             if (!(submit.frame().operation() instanceof FrameOperation.Append)) {
                 // Who hears that messages are removed doesn't get them from a borrower's older view.
                 response = response.thenCompose(
-                        done -> loansBack(hosted, submit.stream(), List.of()).thenApply(back -> done));
+                        done -> leasesBack(hosted, submit.stream(), List.of()).thenApply(back -> done));
             }
         } else if (request instanceof StreamRequest.Propose propose) {
             response = usage.guard(
@@ -116,11 +116,11 @@ final class LeaderRequests {
                             () -> answer.accept(notNow(logIsBehind(pull.stream())))));
         }
         if (request instanceof StreamRequest.Borrow borrow) {
-            return lend(hosted, group, borrow);
+            return lease(hosted, group, borrow);
         }
         if (request instanceof StreamRequest.GiveBack back) {
             return tell(hosted, group, request, leader -> {
-                leader.loans().takeBack(back, now());
+                leader.leases().takeBack(back, now());
                 return true;
             });
         }
@@ -142,7 +142,7 @@ final class LeaderRequests {
         }
         if (request instanceof DescribeConsumers describe) {
             return applied(hosted, group, describe.stream(), describe.atLeastRevision())
-                    .thenCompose(leader -> loansBack(hosted, describe.stream(), describe.names()))
+                    .thenCompose(leader -> leasesBack(hosted, describe.stream(), describe.names()))
                     .thenCompose(back -> group.read())
                     .thenCompose(view -> describe(view, hosted, group, describe));
         }
@@ -154,30 +154,30 @@ final class LeaderRequests {
 
     private StreamResponse take(StreamLeader leader, StreamRequest.Pull pull) {
         boolean isKnown = leader.pull(pull.consumer(), pull.reply(), pull.spec(), now());
-        return leader.loans().isOffered(pull.consumer()) ? new StreamResponse.Lendable() : taken(isKnown);
+        return leader.leases().isOffered(pull.consumer()) ? new StreamResponse.Leasable() : taken(isKnown);
     }
 
     /** Answers and messages take different ways to a node: the loan must not overtake what was delivered before it. */
-    private CompletableFuture<StreamResponse> lend(
+    private CompletableFuture<StreamResponse> lease(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, StreamRequest.Borrow borrow) {
         return whenReady(
                         hosted,
                         group,
                         borrow,
-                        (leader, answer) -> leader.loans().lend(borrow.consumer(), now(), answer))
-                .thenCompose(response -> response instanceof StreamResponse.Lent
+                        (leader, answer) -> leader.leases().lease(borrow.consumer(), now(), answer))
+                .thenCompose(response -> response instanceof StreamResponse.Leased
                         ? runtime.outbox().heardBy(borrow.node()).thenApply(heard -> response)
                         : CompletableFuture.completedFuture(response));
     }
 
     /** Completes once the present loans of the consumers of these names (none: all) have ended. */
-    private static CompletableFuture<?> loansBack(HostedGroup hosted, int stream, List<String> names) {
+    private static CompletableFuture<?> leasesBack(HostedGroup hosted, int stream, List<String> names) {
         CompletableFuture<Void> back = new CompletableFuture<>();
         hosted.withLeader(stream, leader -> {
             if (leader == null) {
                 back.complete(null);
             } else {
-                leader.loans().whenBack(name -> names.isEmpty() || names.contains(name), () -> back.complete(null));
+                leader.leases().whenBack(name -> names.isEmpty() || names.contains(name), () -> back.complete(null));
             }
         });
         return back;
@@ -186,12 +186,12 @@ final class LeaderRequests {
     private CompletableFuture<StreamResponse> await(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, ReadMessages read) {
         CompletableFuture<OptionalLong> waited = new CompletableFuture<>();
-        MessageSelector wanted = read.selector();
+        MessageSelector desired = read.selector();
         hosted.withLeader(read.stream(), leader -> {
             if (leader == null) {
                 waited.complete(OptionalLong.empty()); // the read says who leads
             } else {
-                leader.await(wanted.sequence(), wanted.subjects(), now(), waited::complete);
+                leader.await(desired.sequence(), desired.subjects(), now(), waited::complete);
             }
         });
         return waited.thenCompose(last -> last.isEmpty()
@@ -363,7 +363,7 @@ final class LeaderRequests {
 
     /** What has left goes on elsewhere: this group knows only how it was. */
     private static void checkPresent(Reads reads, int stream) {
-        if (Departure.isDone(reads, stream)) {
+        if (GroupSplit.isDone(reads, stream)) {
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + stream + " has left this group");
         }
     }

@@ -2,10 +2,10 @@ package io.tidemark.stream;
 
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse.Messages;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.SubjectFilter;
-import io.tidemark.stream.state.MessageCursor;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.read.MessageCursor;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -13,6 +13,8 @@ import io.tidemark.stream.command.StreamRequest.Pull;
 import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.port.LeaderLink;
+import io.tidemark.stream.port.Placements;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +52,7 @@ public final class RoutedStreamClient implements StreamClient {
     private final Placements placements;
     private final ScheduledExecutorService timer;
     private final Map<Integer, PeerId> leaders = new ConcurrentHashMap<>();
-    private final TakenPulls takenPulls = new TakenPulls();
+    private final ForwardedPulls takenPulls = new ForwardedPulls();
 
     /** The leaders that waiting requests have yet to hear of. */
     private final Map<Integer, PeerId> news = new ConcurrentHashMap<>();

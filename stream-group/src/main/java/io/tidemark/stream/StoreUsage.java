@@ -4,10 +4,11 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Frame;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.port.AccountQuota;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -37,11 +38,11 @@ final class StoreUsage {
 
     private StoreLimits limits;
     private final BooleanSupplier diskFull;
-    private final AccountRoom accounts;
+    private final AccountQuota accounts;
     private final Collection<HostedGroup> groups;
     private final LongSupplier nowNanos;
     private final Map<Storage, Long> used = new EnumMap<>(Storage.class);
-    /** That part of {@link #used}; see {@link AccountRoom#claimDeadLetters}. */
+    /** That part of {@link #used}; see {@link AccountQuota#claimDeadLetters}. */
     private final Map<Storage, Long> deadLetters = new EnumMap<>(Storage.class);
 
     private final Map<Storage, Long> offered = new EnumMap<>(Storage.class);
@@ -58,7 +59,7 @@ final class StoreUsage {
     StoreUsage(
             StoreLimits limits,
             BooleanSupplier diskFull,
-            AccountRoom accounts,
+            AccountQuota accounts,
             Collection<HostedGroup> groups,
             LongSupplier nowNanos) {
         this.limits = limits;
@@ -84,7 +85,7 @@ final class StoreUsage {
             return CompletableFuture.completedFuture(
                     refused.apply(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected()));
         }
-        AccountRoom.Claim claim =
+        AccountQuota.Claim claim =
                 areDeadLetters ? accounts.claimDeadLetters(stream, messages) : accounts.claim(stream, messages);
         if (claim == null) {
             return propose.get();
@@ -110,7 +111,7 @@ final class StoreUsage {
             return propose.apply(
                     frame.with(new FrameOperation.Nothing(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected())));
         }
-        AccountRoom.Claim claim = accounts.claim(stream, append.block());
+        AccountQuota.Claim claim = accounts.claim(stream, append.block());
         if (claim != null && claim.refusal() == JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT) {
             return propose.apply(
                     frame.with(new FrameOperation.Nothing(claim.refusal().rejected())));
@@ -151,7 +152,7 @@ final class StoreUsage {
     }
 
     /** What this node's replica of the stream holds; empty where nobody knows yet. */
-    synchronized Optional<Held> held(HostedGroup group, int stream) {
+    synchronized Optional<ReplicaUsage> held(HostedGroup group, int stream) {
         return Optional.ofNullable(group.held().get(stream));
     }
 
@@ -198,7 +199,7 @@ final class StoreUsage {
         offered.clear();
         deadLetters.clear();
         for (HostedGroup group : groups) {
-            for (Held held : group.held().values()) {
+            for (ReplicaUsage held : group.held().values()) {
                 used.merge(held.storage(), held.bytes() + held.deadLetterBytes(), Long::sum);
                 deadLetters.merge(held.storage(), held.deadLetterBytes(), Long::sum);
             }

@@ -17,12 +17,13 @@ import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.leader.BlockCache;
-import io.tidemark.stream.leader.Retirement;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.state.Departure;
+import io.tidemark.stream.leader.StepDownReason;
+import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.port.AccountQuota;
+import io.tidemark.stream.state.GroupSplit;
 import io.tidemark.stream.state.StreamStateMachine;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 public final class StreamGroups implements LocalStreams {
     private final GroupRuntime runtime;
     private final BlockCache blocks = BlockCache.ofHeap();
-    private final WaitingPages pages = new WaitingPages(Runtime.getRuntime().maxMemory() / 16);
+    private final SourcePageBudget pages =
+            new SourcePageBudget(Runtime.getRuntime().maxMemory() / 16);
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
     private final Map<Integer, HostedGroup> byStream = new ConcurrentHashMap<>();
     private final StoreUsage usage;
@@ -52,7 +54,7 @@ public final class StreamGroups implements LocalStreams {
     private final List<LeaderWatcher> leaderWatchers = new CopyOnWriteArrayList<>();
 
     public StreamGroups(GroupRuntime runtime) {
-        this(runtime, StoreLimits.UNLIMITED, () -> false, AccountRoom.UNLIMITED);
+        this(runtime, StoreLimits.UNLIMITED, () -> false, AccountQuota.UNLIMITED);
     }
 
     /**
@@ -60,7 +62,7 @@ public final class StreamGroups implements LocalStreams {
      * @param diskFull whether the disk has no room for messages: the leaders here refuse them then, too
      * @param accounts what the streams' accounts have room for
      */
-    public StreamGroups(GroupRuntime runtime, StoreLimits limits, BooleanSupplier diskFull, AccountRoom accounts) {
+    public StreamGroups(GroupRuntime runtime, StoreLimits limits, BooleanSupplier diskFull, AccountQuota accounts) {
         this.runtime = runtime;
         usage = new StoreUsage(limits, diskFull, accounts, groups.values(), runtime.nowNanos());
         requests = new LeaderRequests(runtime, blocks, usage, byStream::containsKey);
@@ -69,25 +71,25 @@ public final class StreamGroups implements LocalStreams {
     /**
      * How to run a group that carries these streams; start it, then {@link #attach} it.
      *
-     * @param founders empty for a member that joins a running group
+     * @param initialMembers empty for a member that joins a running group
      */
     public GroupSpec<StreamEntry, StreamReply, StreamEffect> spec(
-            GroupId id, String name, List<Peer> founders, Set<Integer> streams) {
-        return spec(id, name, founders, streams, null);
+            GroupId id, String name, List<Peer> initialMembers, Set<Integer> streams) {
+        return spec(id, name, initialMembers, streams, null);
     }
 
     /** The same for a group of a stream that leaves another one. */
     public GroupSpec<StreamEntry, StreamReply, StreamEffect> specApart(
-            GroupId id, String name, List<Peer> founders, int stream, GroupId former) {
-        return spec(id, name, founders, Set.of(stream), new Belongings(former, stream));
+            GroupId id, String name, List<Peer> initialMembers, int stream, GroupId former) {
+        return spec(id, name, initialMembers, Set.of(stream), new Belongings(former, stream));
     }
 
     private GroupSpec<StreamEntry, StreamReply, StreamEffect> spec(
-            GroupId id, String name, List<Peer> founders, Set<Integer> streams, @Nullable Seed seed) {
+            GroupId id, String name, List<Peer> initialMembers, Set<Integer> streams, @Nullable Seed seed) {
         HostedGroup hosted = new HostedGroup(name, streams, runtime, blocks, pages, usage, this::leads);
         groups.put(id, hosted);
         streams.forEach(stream -> byStream.put(stream, hosted));
-        return new GroupSpec<>(id, name, founders, new StreamStateMachine(), hosted, seed);
+        return new GroupSpec<>(id, name, initialMembers, new StreamStateMachine(), hosted, seed);
     }
 
     /** Has the group, which this node leads, let go of a stream that gets a group of its own. Completes once it is committed. */
@@ -125,7 +127,7 @@ public final class StreamGroups implements LocalStreams {
      */
     public CompletableFuture<?> retire(Duration atMost) {
         CompletableFuture<?>[] all = groups.values().stream()
-                .map(group -> group.retire(Retirement.SHUTDOWN))
+                .map(group -> group.retire(StepDownReason.SHUTDOWN))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(all).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -135,7 +137,8 @@ public final class StreamGroups implements LocalStreams {
         HostedGroup hosted = groups.get(id);
         return hosted == null
                 ? CompletableFuture.completedFuture(null)
-                : hosted.retire(Retirement.HAND_OVER).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
+                : hosted.retire(StepDownReason.HAND_OVER)
+                        .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private @Nullable HostedGroup remove(GroupId id) {
@@ -147,14 +150,14 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /** What the meta group wants of a stream, which joins the group if it is new there; ignored where that isn't here. */
-    public void wanted(GroupId id, int stream, WantedStream wanted) {
+    public void desired(GroupId id, int stream, DesiredStream desired) {
         HostedGroup hosted = groups.get(id);
         if (hosted != null) {
             if (!hosted.streams().contains(stream)) {
                 byStream.put(stream, hosted);
                 hosted.add(stream);
             }
-            hosted.wanted(stream, wanted);
+            hosted.desired(stream, desired);
         }
     }
 
@@ -242,7 +245,7 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /** How many bytes this node's replica of the stream holds; empty where there is none, or nobody knows yet. */
-    public Optional<Held> held(int stream) {
+    public Optional<ReplicaUsage> held(int stream) {
         HostedGroup hosted = byStream.get(stream);
         return hosted == null ? Optional.empty() : usage.held(hosted, stream);
     }
@@ -287,7 +290,7 @@ public final class StreamGroups implements LocalStreams {
                 throw isMissing();
             }
             try (View view = group.localView()) {
-                return Departure.copy(view, stream, range);
+                return GroupSplit.copy(view, stream, range);
             }
         }
 

@@ -1,6 +1,7 @@
 package io.tidemark.stream;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.port.Outbox;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Everybody listens; what is sent can be waited for. */
 final class QueueOutbox implements Outbox {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
 
@@ -18,7 +19,7 @@ final class QueueOutbox implements Outbox {
     }
 
     String next() throws InterruptedException {
-        return String.valueOf(sent.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        return String.valueOf(sent.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
     @Override

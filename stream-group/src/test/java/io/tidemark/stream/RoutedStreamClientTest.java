@@ -13,6 +13,8 @@ import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.port.LeaderLink;
+import io.tidemark.stream.port.Placements;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

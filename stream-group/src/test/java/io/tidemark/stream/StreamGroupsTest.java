@@ -21,16 +21,18 @@ import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.leader.LeaderFixtures;
-import io.tidemark.stream.leader.WantedStream;
+import io.tidemark.stream.leader.desired.DesiredStream;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.StreamOrigins;
-import io.tidemark.stream.model.StreamSource;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamOrigins;
+import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.port.AccountQuota;
+import io.tidemark.stream.port.SourceStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +55,7 @@ import org.junit.jupiter.api.Test;
 
 /** The runtime on real threads, over a group of one. */
 final class StreamGroupsTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final int STREAM = 3;
     private static final int FILE_LIMIT = 10_000;
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
@@ -91,15 +93,15 @@ final class StreamGroupsTest {
                 new MemoryStore(),
                 () -> System.currentTimeMillis() * 1_000_000L);
         groups.attach(group);
-        groups.wanted(
+        groups.desired(
                 GROUP,
                 STREAM,
-                new WantedStream(
+                new DesiredStream(
                         "id",
                         "ACC",
                         LeaderFixtures.stream(),
                         1,
-                        WantedConsumers.of(List.of(new WantedConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5))),
+                        DesiredConsumers.of(List.of(new DesiredConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5))),
                         0,
                         5));
     }
@@ -140,12 +142,12 @@ final class StreamGroupsTest {
             CompletableFuture<StreamResponse> pulled = groups.handle(new StreamRequest.Pull(
                     9, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
 
-            WantedConsumer consumer = new WantedConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5);
-            groups.wanted(
+            DesiredConsumer consumer = new DesiredConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5);
+            groups.desired(
                     young,
                     9,
-                    new WantedStream(
-                            "id", "ACC", LeaderFixtures.stream(), 1, WantedConsumers.of(List.of(consumer)), 0, 5));
+                    new DesiredStream(
+                            "id", "ACC", LeaderFixtures.stream(), 1, DesiredConsumers.of(List.of(consumer)), 0, 5));
 
             assertThat(pulled.get(30, TimeUnit.SECONDS)).isEqualTo(new StreamResponse.Accepted());
         } finally {
@@ -219,12 +221,12 @@ final class StreamGroupsTest {
         assertThat(operate(6, large)).isInstanceOf(FrameOutcome.Appended.class);
     }
 
-    private AccountRoom.@Nullable Claim claim() {
+    private AccountQuota.@Nullable Claim claim() {
         if (accountRoom.get() < 0) {
             return null;
         }
         claims.incrementAndGet();
-        return new AccountRoom.Claim() {
+        return new AccountQuota.Claim() {
             @Override
             public int count() {
                 return accountRoom.get();
@@ -295,21 +297,21 @@ final class StreamGroupsTest {
 
     @Test
     void aFullDiskPutsOffTheCopyingOfAnotherStream() throws Exception {
-        OriginStreams.Page page = new OriginStreams.Page(
+        SourceStreams.Page page = new SourceStreams.Page(
                 new StreamResponse.Messages(List.of(new StoredMessage(1, 1, "s.a", Bytes.EMPTY, Bytes.EMPTY)), 0, 1, 0),
                 "origin",
                 1);
         diskFull.set(true);
         StreamSource source = new StreamSource("O", 0, 0, "", List.of());
-        groups.wanted(
+        groups.desired(
                 GROUP,
                 STREAM,
-                new WantedStream(
+                new DesiredStream(
                         "id",
                         "ACC",
                         LeaderFixtures.stream().withOrigins(new StreamOrigins(null, List.of(source))),
                         1,
-                        WantedConsumers.NONE,
+                        DesiredConsumers.NONE,
                         0,
                         6));
         nextOriginRead().page().complete(page);
@@ -328,17 +330,17 @@ final class StreamGroupsTest {
     }
 
     private OriginRead nextOriginRead() throws InterruptedException {
-        return Objects.requireNonNull(originReads.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        return Objects.requireNonNull(originReads.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
-    private CompletableFuture<OriginStreams.Page> readOrigin(MessageSelector selector) {
+    private CompletableFuture<SourceStreams.Page> readOrigin(MessageSelector selector) {
         OriginRead read = new OriginRead(selector, new CompletableFuture<>());
         originReads.add(read);
         return read.page();
     }
 
     /** What a stream asked of the one that it copies. */
-    private record OriginRead(MessageSelector selector, CompletableFuture<OriginStreams.Page> page) {}
+    private record OriginRead(MessageSelector selector, CompletableFuture<SourceStreams.Page> page) {}
 
     @Test
     void anInfoForWhichThereIsNoRoomToWaitMayBeAskedAgain() throws Exception {
@@ -371,7 +373,7 @@ final class StreamGroupsTest {
         groups.deleted(GROUP);
 
         pool.shutdown();
-        assertThat(pool.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(timer.getQueue()).noneSatisfy(StreamGroupsTest::isPending);
     }
 
@@ -399,6 +401,6 @@ final class StreamGroupsTest {
     }
 
     private StreamResponse ask(StreamRequest request) throws Exception {
-        return groups.handle(request).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return groups.handle(request).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.access;
 
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

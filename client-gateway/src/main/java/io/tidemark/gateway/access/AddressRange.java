@@ -6,11 +6,11 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /** Addresses that begin with the same bits, written like {@code 10.0.0.0/8}. */
-record AddressRange(Bytes prefix, int bits) {
+public record AddressRange(Bytes prefix, int bits) {
     private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
 
     /** Empty where the text isn't such a range. */
-    static Optional<AddressRange> parse(String text) {
+    public static Optional<AddressRange> parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0 || !text.substring(slash + 1).matches("[0-9]{1,3}")) {
             return Optional.empty();
@@ -22,7 +22,7 @@ record AddressRange(Bytes prefix, int bits) {
     }
 
     /** False for what isn't an IP address. */
-    boolean contains(String text) {
+    public boolean contains(String text) {
         Optional<Bytes> address = address(text);
         if (address.isEmpty() || address.get().size() != prefix.size()) {
             return false;

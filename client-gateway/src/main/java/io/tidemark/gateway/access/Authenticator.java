@@ -30,14 +30,14 @@ public interface Authenticator {
      * Judges what a client shows. The answer may come later, on another thread; who cancels it before isn't judged any
      * more.
      */
-    CompletableFuture<Verdict> judge(Presented presented);
+    CompletableFuture<AuthResult> authenticate(AuthRequest authRequest);
 
     /**
      * Whether a client that is in may stay. An auth callout isn't asked again: its answer is held against the present rules.
      *
-     * @param calloutJwt of the client's {@link Verdict.Admitted}
+     * @param calloutJwt of the client's {@link AuthResult.Admitted}
      */
-    default CompletableFuture<Verdict> judgeAgain(Presented presented, String calloutJwt) {
-        return judge(presented);
+    default CompletableFuture<AuthResult> reauthenticate(AuthRequest authRequest, String calloutJwt) {
+        return authenticate(authRequest);
     }
 }

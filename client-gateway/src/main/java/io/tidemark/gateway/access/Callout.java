@@ -25,7 +25,7 @@ public record Callout(String account, String issuer, Set<String> users, String e
     }
 
     /** As an account's JWT has it: {@code authorization}. Without users there is none. */
-    static Callout of(String account, JsonObject claims) {
+    public static Callout of(String account, JsonObject claims) {
         return new Callout(
                 account,
                 account,
@@ -35,16 +35,16 @@ public record Callout(String account, String issuer, Set<String> users, String e
     }
 
     /** True where the service may admit users of the account that signed them. */
-    boolean mayPlaceIn(String other) {
+    public boolean mayPlaceIn(String other) {
         return other.equals(issuer) || accounts.contains(other) || accounts.equals(List.of(ANY));
     }
 
-    boolean isEncrypted() {
+    public boolean isEncrypted() {
         return !exchangeKey.isEmpty();
     }
 
     /** What the user may do, but for answering in the service's place. */
-    User restrict(User user) {
+    public User restrict(User user) {
         return user.account().equals(account) ? user.mayNotPublish(SUBJECT) : user;
     }
 }

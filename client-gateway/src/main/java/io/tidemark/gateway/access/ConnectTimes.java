@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  *
  * @param ranges from {@code start} to {@code end}, over midnight where that is earlier; empty for any time
  */
-record ConnectTimes(List<Range> ranges, ZoneId zone) {
+public record ConnectTimes(List<Range> ranges, ZoneId zone) {
     /** Until whenever. */
     static final long ALWAYS = 0;
 
@@ -22,10 +22,10 @@ record ConnectTimes(List<Range> ranges, ZoneId zone) {
     record Range(LocalTime start, LocalTime end) {}
 
     /** As a user's JWT has them. Throws {@link DateTimeException} where they can't be read. */
-    static ConnectTimes of(JsonObject rights) {
-        String zone = rights.text("times_location");
+    public static ConnectTimes of(JsonObject permissions) {
+        String zone = permissions.text("times_location");
         return new ConnectTimes(
-                rights.objects("times").stream()
+                permissions.objects("times").stream()
                         .map(range ->
                                 new Range(LocalTime.parse(range.text("start")), LocalTime.parse(range.text("end"))))
                         .toList(),
@@ -33,7 +33,7 @@ record ConnectTimes(List<Range> ranges, ZoneId zone) {
     }
 
     /** When who comes now has to leave, in seconds since the epoch; empty where nobody may be there now. */
-    OptionalLong until(long epochSeconds) {
+    public OptionalLong until(long epochSeconds) {
         if (ranges.isEmpty()) {
             return OptionalLong.of(ALWAYS);
         }

@@ -20,7 +20,7 @@ public final class PasswordChecks {
     /** Bounds the remembered checks, which include those of hashes that are no longer configured. */
     private static final int MAX_KNOWN = 100_000;
 
-    private final Executor threads = SlowWork.threads("passwords");
+    private final Executor threads = AuthExecutor.threads("passwords");
     /** By configured hash: a digest of the password that matched it, under a key that only this process knows. */
     private final Map<String, byte[]> known = new ConcurrentHashMap<>();
 
@@ -33,15 +33,15 @@ public final class PasswordChecks {
     }
 
     /** Completed at once where that is quick. A check that was cancelled before its turn isn't made. */
-    <T> CompletableFuture<T> check(String configured, String given, Function<Boolean, T> verdict) {
+    <T> CompletableFuture<T> check(String configured, String given, Function<Boolean, T> authResult) {
         if (!Passwords.isHash(configured) || isKnown(configured, given)) {
             boolean matches = Passwords.isHash(configured) || Passwords.matches(configured, given);
-            return CompletableFuture.completedFuture(verdict.apply(matches));
+            return CompletableFuture.completedFuture(authResult.apply(matches));
         }
-        return SlowWork.ask(
+        return AuthExecutor.ask(
                 threads,
                 () -> CompletableFuture.completedFuture(
-                        verdict.apply(isKnown(configured, given) || compare(configured, given))));
+                        authResult.apply(isKnown(configured, given) || compare(configured, given))));
     }
 
     private boolean compare(String configured, String given) {

@@ -1,14 +1,14 @@
 package io.tidemark.gateway.access;
 
 /** Why somebody isn't let in: in words for the log. */
-final class RefusedException extends RuntimeException {
+public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    RefusedException(String message) {
+    public RefusedException(String message) {
         super(message);
     }
 
-    static void unless(boolean holds, String otherwise) {
+    public static void unless(boolean holds, String otherwise) {
         if (!holds) {
             throw new RefusedException(otherwise);
         }

@@ -14,30 +14,34 @@ import org.jspecify.annotations.Nullable;
 public record User(
         String name,
         String account,
-        SubjectRules publish,
-        SubjectRules subscribe,
+        SubjectPermissions publish,
+        SubjectPermissions subscribe,
         @Nullable Responses responses,
         Bounds bounds) {
     /** Without bounds. */
     public User(
-            String name, String account, SubjectRules publish, SubjectRules subscribe, @Nullable Responses responses) {
+            String name,
+            String account,
+            SubjectPermissions publish,
+            SubjectPermissions subscribe,
+            @Nullable Responses responses) {
         this(name, account, publish, subscribe, responses, Bounds.NONE);
     }
 
     /** May do everything in the account. */
     public static User of(String name, String account) {
-        return new User(name, account, SubjectRules.ALL, SubjectRules.ALL, null);
+        return new User(name, account, SubjectPermissions.ALL, SubjectPermissions.ALL, null);
     }
 
     /** The same, but for one more subject that it may not publish to. */
     User mayNotPublish(String subject) {
         List<String> deny = new ArrayList<>(publish.deny());
         deny.add(subject);
-        return new User(name, account, new SubjectRules(publish.allow(), deny), subscribe, responses, bounds);
+        return new User(name, account, new SubjectPermissions(publish.allow(), deny), subscribe, responses, bounds);
     }
 
     /** The same under another name. */
-    User named(String other) {
+    public User named(String other) {
         return new User(other, account, publish, subscribe, responses, bounds);
     }
 

@@ -1,6 +1,6 @@
 /**
- * Who may come in, and what they may do there: a client shows its credentials as {@link io.tidemark.gateway.access.Presented},
- * {@link io.tidemark.gateway.access.Authenticator} answers with a {@link io.tidemark.gateway.access.Verdict}. Nothing here
+ * Who may come in, and what they may do there: a client shows its credentials as {@link io.tidemark.gateway.access.AuthRequest},
+ * {@link io.tidemark.gateway.access.Authenticator} answers with a {@link io.tidemark.gateway.access.AuthResult}. Nothing here
  * knows a connection or waits on an event loop.
  */
 @NullMarked

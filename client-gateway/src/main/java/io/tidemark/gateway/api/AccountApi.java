@@ -1,14 +1,18 @@
 package io.tidemark.gateway.api;
 
 import io.tidemark.gateway.api.Descriptions.Described;
-import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
-import io.tidemark.gateway.json.AccountInfoJson;
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
-import io.tidemark.gateway.json.AccountInfoJson.AccountUse;
-import io.tidemark.gateway.json.AccountInfoJson.ApiUse;
-import io.tidemark.gateway.json.AccountInfoJson.TierUse;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Storage;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.json.api.AccountInfoJson;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountUse;
+import io.tidemark.gateway.json.api.AccountInfoJson.ApiUse;
+import io.tidemark.gateway.json.api.AccountInfoJson.TierUse;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,7 +35,7 @@ final class AccountApi {
     }
 
     /** The account's use and limits. Streams whose leader doesn't answer are left out of the sums. */
-    CompletableFuture<ApiAnswer> info(ApiCall call) {
+    CompletableFuture<ApiResponse> info(ApiCall call) {
         ApiUse api = new ApiUse(counters.total(call.account()), counters.errors(call.account()));
         String domain = services.server().domain();
         return descriptions

@@ -1,17 +1,21 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.json.AckPayloadJson;
-import io.tidemark.gateway.json.AckPayloadJson.AckPayload;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.api.request.Tokens;
+import io.tidemark.gateway.json.api.AckPayloadJson;
+import io.tidemark.gateway.json.api.AckPayloadJson.AckPayload;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.stream.StreamClient;
 import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.Acks;
 import io.tidemark.stream.command.StreamRequest.FlowControl;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.ShortHash;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.message.HeaderBlock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,7 +72,7 @@ public final class AckBatcher {
             return Handling.NOT_HANDLED;
         }
         StreamAssignment stream = index.find(request.account(), subject.stream());
-        WantedConsumer consumer = stream == null ? null : stream.consumers().get(subject.consumer());
+        DesiredConsumer consumer = stream == null ? null : stream.consumers().get(subject.consumer());
         if (stream == null || consumer == null || !hasAcks(consumer)) {
             return Handling.NOT_HANDLED;
         }
@@ -77,7 +81,7 @@ public final class AckBatcher {
         return take(target, request, subject);
     }
 
-    private static boolean hasAcks(WantedConsumer consumer) {
+    private static boolean hasAcks(DesiredConsumer consumer) {
         AckPolicy policy = consumer.config().ackPolicy();
         return policy == AckPolicy.EXPLICIT || policy == AckPolicy.ALL;
     }
@@ -94,7 +98,7 @@ public final class AckBatcher {
         List<String> tokens = Tokens.of(request.subject());
         int at = flowControlAsset(tokens, request.account());
         StreamAssignment stream = at < 0 ? null : index.find(request.account(), tokens.get(at));
-        WantedConsumer consumer = stream == null ? null : stream.consumers().get(tokens.get(at + 1));
+        DesiredConsumer consumer = stream == null ? null : stream.consumers().get(tokens.get(at + 1));
         if (stream == null || consumer == null || !consumer.config().push().flowControl()) {
             return Handling.NOT_HANDLED;
         }

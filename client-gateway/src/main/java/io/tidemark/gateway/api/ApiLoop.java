@@ -1,5 +1,7 @@
 package io.tidemark.gateway.api;
 
+import io.tidemark.gateway.api.request.FrameOperations;
+
 /**
  * What the API keeps for one event loop; used only there.
  *

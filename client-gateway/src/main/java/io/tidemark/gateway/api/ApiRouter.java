@@ -1,18 +1,29 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.api.ApiOperation.ErrorFields;
-import io.tidemark.gateway.api.ApiOperation.Operation;
-import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiOperation;
+import io.tidemark.gateway.api.request.ApiOperation.ErrorFields;
+import io.tidemark.gateway.api.request.ApiOperation.Operation;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.FrameOperations;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.request.RequestLimit;
+import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.api.request.Tokens;
 import io.tidemark.gateway.json.JsonBody;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
-import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.message.HeaderBlock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -282,7 +293,7 @@ public final class ApiRouter {
                 new JsonBody(request.payload(), services.isStrict()),
                 limits == null ? NO_LIMITS : limits,
                 frames);
-        CompletableFuture<ApiAnswer> answer;
+        CompletableFuture<ApiResponse> answer;
         if (limits == null) {
             answer = call.refused(JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT);
         } else if (isLevelTooHigh) {
@@ -293,7 +304,7 @@ public final class ApiRouter {
         finish(call, answer);
     }
 
-    private void finish(ApiCall call, CompletableFuture<ApiAnswer> answer) {
+    private void finish(ApiCall call, CompletableFuture<ApiResponse> answer) {
         answer.whenComplete((answered, failure) -> finish(call, failure == null ? answered : failed(call, failure)));
     }
 
@@ -301,7 +312,7 @@ public final class ApiRouter {
      * "Not found" is final to clients, and this node may not have heard yet of what another one has created: such an answer
      * is given only if the newest picture of what exists says so too.
      */
-    private CompletableFuture<ApiAnswer> confirmed(ApiCall call) {
+    private CompletableFuture<ApiResponse> confirmed(ApiCall call) {
         MetaImage seen = services.meta().image();
         return call.operation()
                 .operation()
@@ -317,7 +328,7 @@ public final class ApiRouter {
      * Repeats a call that found nothing in an older image. A change isn't repeated on a stream or a consumer that has taken
      * over the name: the request may be long given up, so the client has to ask again.
      */
-    private CompletableFuture<ApiAnswer> again(ApiCall call, MetaImage seen) {
+    private CompletableFuture<ApiResponse> again(ApiCall call, MetaImage seen) {
         MetaImage now = services.meta().image();
         boolean hasSuccessor = !call.operation().isRead()
                 && (differ(streamId(call, seen), streamId(call, now))
@@ -335,7 +346,7 @@ public final class ApiRouter {
         return image.stream(call.account(), call.streamName())
                 .filter(stream -> call.arguments().size() > 1)
                 .map(stream -> stream.consumers().get(call.consumerName()))
-                .map(WantedConsumer::id);
+                .map(DesiredConsumer::id);
     }
 
     private static <T> boolean differ(Optional<T> one, Optional<T> other) {
@@ -347,11 +358,11 @@ public final class ApiRouter {
         return call -> services.meta().caughtUp().thenCompose(revision -> operation.answer(call));
     }
 
-    private static CompletableFuture<ApiAnswer> done(ApiAnswer answer) {
+    private static CompletableFuture<ApiResponse> done(ApiResponse answer) {
         return CompletableFuture.completedFuture(answer);
     }
 
-    private static ApiAnswer failed(ApiCall call, Throwable failure) {
+    private static ApiResponse failed(ApiCall call, Throwable failure) {
         Throwable cause = UnavailableException.causeOf(failure);
         if (!(cause instanceof UnavailableException)) {
             LOG.error("API request failed subject={}", call.request().subject(), cause);
@@ -359,7 +370,7 @@ public final class ApiRouter {
         return call.failure(JetStreamApiError.SYSTEM_UNAVAILABLE);
     }
 
-    private void finish(ApiCall call, ApiAnswer answer) {
+    private void finish(ApiCall call, ApiResponse answer) {
         if (answer.isSilent()) {
             return;
         }

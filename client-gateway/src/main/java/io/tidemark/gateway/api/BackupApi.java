@@ -1,20 +1,32 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
-import io.tidemark.gateway.json.ApiErrorJson;
-import io.tidemark.gateway.json.BackupJson;
-import io.tidemark.gateway.json.StreamConfigJson;
-import io.tidemark.gateway.json.StreamInfoJson;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.backup.RestoreJob;
+import io.tidemark.gateway.api.backup.SnapshotJob;
+import io.tidemark.gateway.api.backup.StreamRestorer;
+import io.tidemark.gateway.api.backup.Uploads;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.request.RandomName;
+import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.api.request.Tokens;
+import io.tidemark.gateway.json.api.ApiErrorJson;
+import io.tidemark.gateway.json.api.BackupJson;
+import io.tidemark.gateway.json.api.StreamConfigJson;
+import io.tidemark.gateway.json.api.StreamInfoJson;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.DaemonThreads;
+import io.tidemark.storage.runtime.DaemonThreads;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.StreamOriginRules;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +45,7 @@ final class BackupApi {
     private static final String SNAPSHOT_ACK = PREFIX + "ACK.";
     private static final String RESTORE_CHUNK = PREFIX + "RESTORE.";
     private static final int MAX_OF_ACCOUNT = 16;
-    private static final int MAX_UNDER_WAY = 4 * MAX_OF_ACCOUNT;
+    private static final int MAX_IN_FLIGHT = 4 * MAX_OF_ACCOUNT;
     private static final int ID_LENGTH = 22;
 
     private final ApiServices services;
@@ -41,12 +53,12 @@ final class BackupApi {
     private final Descriptions descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
-    private final Map<String, UnderWay<SnapshotJob>> snapshots = new ConcurrentHashMap<>();
-    private final Map<String, UnderWay<RestoreJob>> restores = new ConcurrentHashMap<>();
+    private final Map<String, InProgress<SnapshotJob>> snapshots = new ConcurrentHashMap<>();
+    private final Map<String, InProgress<RestoreJob>> restores = new ConcurrentHashMap<>();
     private final ExecutorService threads = threads();
     private final Uploads uploads;
 
-    private record UnderWay<J>(String account, J job) {}
+    private record InProgress<J>(String account, J job) {}
 
     BackupApi(ApiServices services, StreamIndex index, Descriptions descriptions, Advisories advisories) {
         this.services = services;
@@ -60,8 +72,8 @@ final class BackupApi {
     /** One for each job that may be under way; a job that comes while the last one ends waits, and isn't rejected. */
     private static ExecutorService threads() {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                2 * MAX_UNDER_WAY,
-                2 * MAX_UNDER_WAY,
+                2 * MAX_IN_FLIGHT,
+                2 * MAX_IN_FLIGHT,
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
@@ -71,14 +83,14 @@ final class BackupApi {
     }
 
     /** Counts and adds at once, since requests come on many threads. False where too many are under way. */
-    private static <J> boolean claim(Map<String, UnderWay<J>> underWay, String account, String id, J job) {
-        synchronized (underWay) {
-            long own = underWay.values().stream()
+    private static <J> boolean claim(Map<String, InProgress<J>> inFlight, String account, String id, J job) {
+        synchronized (inFlight) {
+            long own = inFlight.values().stream()
                     .filter(other -> other.account().equals(account))
                     .count();
             return own < MAX_OF_ACCOUNT
-                    && underWay.size() < MAX_UNDER_WAY
-                    && underWay.put(id, new UnderWay<>(account, job)) == null;
+                    && inFlight.size() < MAX_IN_FLIGHT
+                    && inFlight.put(id, new InProgress<>(account, job)) == null;
         }
     }
 
@@ -86,13 +98,13 @@ final class BackupApi {
     boolean take(ApiRequest request) {
         if (request.subject().startsWith(SNAPSHOT_ACK)) {
             List<String> tokens = Tokens.of(request.subject());
-            UnderWay<SnapshotJob> found = tokens.size() == 7 ? snapshots.get(tokens.get(4)) : null;
+            InProgress<SnapshotJob> found = tokens.size() == 7 ? snapshots.get(tokens.get(4)) : null;
             if (found != null) {
                 found.job().acked(tokens.get(5));
             }
             return found != null;
         }
-        UnderWay<RestoreJob> found =
+        InProgress<RestoreJob> found =
                 request.subject().startsWith(RESTORE_CHUNK) ? restores.get(request.subject()) : null;
         if (found != null) {
             found.job().take(request);
@@ -100,7 +112,7 @@ final class BackupApi {
         return found != null;
     }
 
-    CompletableFuture<ApiAnswer> snapshot(ApiCall call) {
+    CompletableFuture<ApiResponse> snapshot(ApiCall call) {
         if (call.isBodyEmpty()) {
             return call.refused(JetStreamApiError.BAD_REQUEST);
         }
@@ -119,7 +131,7 @@ final class BackupApi {
         });
     }
 
-    private ApiAnswer begin(
+    private ApiResponse begin(
             ApiCall call, BackupJson.SnapshotRequest request, StreamAssignment stream, StreamStatus status) {
         String id = RandomName.of(ID_LENGTH);
         String ackPrefix = SNAPSHOT_ACK + call.streamName() + "." + id + ".";
@@ -128,7 +140,7 @@ final class BackupApi {
             return call.failure(JetStreamApiError.SNAPSHOT_FAILED.with("too many snapshots in progress"));
         }
         advisories.snapshotCreated(call.request(), call.streamName(), status.state());
-        ApiAnswer answer = call.success(json -> {
+        ApiResponse answer = call.success(json -> {
             StreamConfigJson.write(json, status.config());
             StreamInfoJson.writeState(json, status.state(), Map.of(), List.of(), status.consumerCount());
         });
@@ -142,7 +154,7 @@ final class BackupApi {
         }));
     }
 
-    CompletableFuture<ApiAnswer> restore(ApiCall call) {
+    CompletableFuture<ApiResponse> restore(ApiCall call) {
         if (call.isBodyEmpty()) {
             return call.refused(JetStreamApiError.BAD_REQUEST);
         }

@@ -1,11 +1,16 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.json.ClusterRequestJson;
-import io.tidemark.gateway.json.ClusterRequestJson.ClusterRequest;
-import io.tidemark.gateway.json.ClusterRequestJson.MoveRequest;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.json.api.ClusterRequestJson;
+import io.tidemark.gateway.json.api.ClusterRequestJson.ClusterRequest;
+import io.tidemark.gateway.json.api.ClusterRequestJson.MoveRequest;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
@@ -38,7 +43,7 @@ final class ClusterApi {
     }
 
     /** A stream and its consumers have one leader: a consumer's steps down with it. */
-    CompletableFuture<ApiAnswer> stepDown(ApiCall call) {
+    CompletableFuture<ApiResponse> stepDown(ApiCall call) {
         return ofStream(
                 call,
                 request -> stream -> isElsewhere(request)
@@ -70,7 +75,7 @@ final class ClusterApi {
     }
 
     /** Has another node carry the stream in the place of the one that is named. */
-    CompletableFuture<ApiAnswer> removePeer(ApiCall call) {
+    CompletableFuture<ApiResponse> removePeer(ApiCall call) {
         return ofStream(call, request -> stream -> {
             if (request.peer().isEmpty()) {
                 return refused(JetStreamApiError.BAD_REQUEST);
@@ -85,7 +90,7 @@ final class ClusterApi {
     }
 
     /** Has another node carry the stream in the place of the one that is named, or else of its first. */
-    CompletableFuture<ApiAnswer> move(ApiCall call) {
+    CompletableFuture<ApiResponse> move(ApiCall call) {
         return call.with(ClusterRequestJson.readMove(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -112,7 +117,7 @@ final class ClusterApi {
                         || request.domain().equals(services.server().domain()));
     }
 
-    CompletableFuture<ApiAnswer> cancelMove(ApiCall call) {
+    CompletableFuture<ApiResponse> cancelMove(ApiCall call) {
         if (!services.server().isClustered()) {
             return call.refused(JetStreamApiError.CLUSTERING_REQUIRED);
         }
@@ -122,7 +127,7 @@ final class ClusterApi {
     }
 
     /** For the system account. */
-    CompletableFuture<ApiAnswer> stepDownMeta(ApiCall call) {
+    CompletableFuture<ApiResponse> stepDownMeta(ApiCall call) {
         return call.with(
                 ClusterRequestJson.read(call.body()),
                 request -> (isElsewhere(request)
@@ -132,7 +137,7 @@ final class ClusterApi {
     }
 
     /** For the system account: the node is gone for good, and others take over what it carried. */
-    CompletableFuture<ApiAnswer> removeServer(ApiCall call) {
+    CompletableFuture<ApiResponse> removeServer(ApiCall call) {
         return ofServer(
                 call,
                 node -> services.meta().removeNode(node).thenApply(reply -> {
@@ -147,7 +152,7 @@ final class ClusterApi {
      * For the system account: others take over what the node carries, and it stays in the cluster. A group for which there is
      * no other node stays, and the answer is its refusal.
      */
-    CompletableFuture<ApiAnswer> evacuateServer(ApiCall call) {
+    CompletableFuture<ApiResponse> evacuateServer(ApiCall call) {
         return ofServer(call, node -> {
             Move.Wish wish = new Move.Wish(Move.Cause.WHOLE_GROUP, node.node());
             return services.meta().image().streams().groups().stream()
@@ -162,11 +167,12 @@ final class ClusterApi {
     }
 
     /** For the system account. A minority can't know what a majority has committed, so it is never made one. */
-    CompletableFuture<ApiAnswer> rescue(ApiCall call) {
+    CompletableFuture<ApiResponse> rescue(ApiCall call) {
         return call.refused(JetStreamApiError.RESCUE_NOT_APPLIED.with("lowering the quorum is not supported"));
     }
 
-    private CompletableFuture<ApiAnswer> ofServer(ApiCall call, Function<PeerId, CompletableFuture<MetaReply>> action) {
+    private CompletableFuture<ApiResponse> ofServer(
+            ApiCall call, Function<PeerId, CompletableFuture<MetaReply>> action) {
         return call.with(ClusterRequestJson.read(call.body()), request -> {
             String wanted = request.peerId().isEmpty() ? request.peer() : request.peerId();
             return services.meta().image().nodes().values().stream()
@@ -179,7 +185,7 @@ final class ClusterApi {
         });
     }
 
-    private CompletableFuture<ApiAnswer> ofStream(
+    private CompletableFuture<ApiResponse> ofStream(
             ApiCall call, Function<ClusterRequest, Function<StreamAssignment, CompletableFuture<MetaReply>>> action) {
         if (!services.server().isClustered()) {
             return call.refused(JetStreamApiError.CLUSTERING_REQUIRED);
@@ -205,7 +211,7 @@ final class ClusterApi {
         return CompletableFuture.completedFuture(new MetaReply.Refused(error.rejected()));
     }
 
-    private static CompletableFuture<ApiAnswer> answered(ApiCall call, MetaReply reply) {
+    private static CompletableFuture<ApiResponse> answered(ApiCall call, MetaReply reply) {
         return reply instanceof MetaReply.Refused
                 ? call.refused(reply)
                 : CompletableFuture.completedFuture(call.success());

@@ -1,10 +1,11 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.json.ClusterInfoJson.ClusterView;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.api.request.ServerIdentity;
+import io.tidemark.gateway.json.api.ClusterInfoJson.ClusterView;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

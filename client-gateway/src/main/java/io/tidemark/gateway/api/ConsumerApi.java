@@ -1,18 +1,29 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
-import io.tidemark.gateway.json.ConsumerCreateRequestJson;
-import io.tidemark.gateway.json.ConsumerInfoJson;
-import io.tidemark.gateway.json.ConsumerPauseJson;
-import io.tidemark.gateway.json.ConsumerResetRequestJson;
-import io.tidemark.gateway.json.ConsumerUnpinRequestJson;
+import io.tidemark.gateway.api.account.DeadLetterPermissions;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.request.ListPage;
+import io.tidemark.gateway.api.request.RandomName;
+import io.tidemark.gateway.api.request.StatusLine;
+import io.tidemark.gateway.api.request.StreamIndex;
 import io.tidemark.gateway.json.Json;
-import io.tidemark.gateway.json.PagedRequestJson;
-import io.tidemark.gateway.json.PullRequestJson;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.StreamId;
+import io.tidemark.gateway.json.api.ConsumerCreateRequestJson;
+import io.tidemark.gateway.json.api.ConsumerInfoJson;
+import io.tidemark.gateway.json.api.ConsumerPauseJson;
+import io.tidemark.gateway.json.api.ConsumerResetRequestJson;
+import io.tidemark.gateway.json.api.ConsumerUnpinRequestJson;
+import io.tidemark.gateway.json.api.PagedRequestJson;
+import io.tidemark.gateway.json.api.PullRequestJson;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
@@ -23,14 +34,14 @@ import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatuses;
-import io.tidemark.stream.leader.AdvisorySink.Subject;
+import io.tidemark.stream.leader.context.AdvisorySink.Subject;
 import io.tidemark.stream.model.Checked;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfigRequest;
-import io.tidemark.stream.model.ConsumerConfigRules;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfigRequest;
+import io.tidemark.stream.model.config.ConsumerConfigRules;
+import io.tidemark.stream.model.config.DesiredConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +86,7 @@ final class ConsumerApi {
     }
 
     /** {@code CONSUMER.CREATE.stream}, {@code ….stream.consumer} and {@code ….stream.consumer.filter}. */
-    CompletableFuture<ApiAnswer> create(ApiCall call) {
+    CompletableFuture<ApiResponse> create(ApiCall call) {
         return create(call, (name, request) -> {
             if (name.isEmpty()) {
                 return refuseIf(
@@ -92,7 +103,7 @@ final class ConsumerApi {
     }
 
     /** {@code CONSUMER.DURABLE.CREATE.stream.consumer}. */
-    CompletableFuture<ApiAnswer> createDurable(ApiCall call) {
+    CompletableFuture<ApiResponse> createDurable(ApiCall call) {
         return create(
                 call,
                 (name, request) -> refuseIf(
@@ -102,7 +113,7 @@ final class ConsumerApi {
                                 JetStreamApiError.CONSUMER_DURABLE_NAME_MISMATCH)));
     }
 
-    CompletableFuture<ApiAnswer> names(ApiCall call) {
+    CompletableFuture<ApiResponse> names(ApiCall call) {
         return call.with(PagedRequestJson.readConsumers(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -116,7 +127,7 @@ final class ConsumerApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> list(ApiCall call) {
+    CompletableFuture<ApiResponse> list(ApiCall call) {
         return call.with(PagedRequestJson.readConsumers(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -132,7 +143,7 @@ final class ConsumerApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> info(ApiCall call) {
+    CompletableFuture<ApiResponse> info(ApiCall call) {
         if (!call.isBodyEmpty()) {
             return call.refused(JetStreamApiError.NOT_EMPTY_REQUEST);
         }
@@ -143,7 +154,7 @@ final class ConsumerApi {
                 .orElseGet(() -> unknown(call));
     }
 
-    CompletableFuture<ApiAnswer> delete(ApiCall call) {
+    CompletableFuture<ApiResponse> delete(ApiCall call) {
         if (!call.isBodyEmpty()) {
             return call.refused(JetStreamApiError.NOT_EMPTY_REQUEST);
         }
@@ -157,7 +168,7 @@ final class ConsumerApi {
                 .thenCompose(reply -> deleted(call, stream, consumer, reply));
     }
 
-    CompletableFuture<ApiAnswer> pause(ApiCall call) {
+    CompletableFuture<ApiResponse> pause(ApiCall call) {
         return call.with(
                 ConsumerPauseJson.read(call.body()),
                 until -> known(call)
@@ -165,7 +176,7 @@ final class ConsumerApi {
                         .orElseGet(() -> unknown(call)));
     }
 
-    private CompletableFuture<ApiAnswer> pause(ApiCall call, WantedConsumer consumer, long untilNanos) {
+    private CompletableFuture<ApiResponse> pause(ApiCall call, DesiredConsumer consumer, long untilNanos) {
         return services.meta()
                 .putConsumer(
                         call.account(),
@@ -179,8 +190,8 @@ final class ConsumerApi {
     }
 
     /** Answered once the stream's leader has heard of it: nothing is delivered after the answer. */
-    private CompletableFuture<ApiAnswer> paused(
-            ApiCall call, WantedConsumer consumer, MetaReply.Put put, long untilNanos) {
+    private CompletableFuture<ApiResponse> paused(
+            ApiCall call, DesiredConsumer consumer, MetaReply.Put put, long untilNanos) {
         String name = consumer.config().name();
         long revision = index.revision(call.account(), call.streamName(), put.revision());
         return descriptions.consumer(put.stream(), revision, name).thenApply(response -> {
@@ -191,13 +202,13 @@ final class ConsumerApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> unpin(ApiCall call) {
+    CompletableFuture<ApiResponse> unpin(ApiCall call) {
         return call.with(
                 ConsumerUnpinRequestJson.read(call.body()),
                 group -> known(call).map(found -> unpin(call, found, group)).orElseGet(() -> unknown(call)));
     }
 
-    private CompletableFuture<ApiAnswer> unpin(ApiCall call, Known found, String group) {
+    private CompletableFuture<ApiResponse> unpin(ApiCall call, Known found, String group) {
         ConsumerConfig config = found.consumer().config();
         if (!config.priority().groups().contains(group)) {
             return call.refused(JetStreamApiError.CONSUMER_INVALID_PRIORITY_GROUP);
@@ -210,15 +221,15 @@ final class ConsumerApi {
     }
 
     /** nats-server doesn't answer where the consumer isn't there. */
-    CompletableFuture<ApiAnswer> reset(ApiCall call) {
+    CompletableFuture<ApiResponse> reset(ApiCall call) {
         return known(call)
                 .map(found -> call.with(ConsumerResetRequestJson.read(call.body()), first -> reset(call, found, first))
-                        .thenApply(ApiAnswer::unaudited))
-                .orElse(CompletableFuture.completedFuture(ApiAnswer.SILENCE));
+                        .thenApply(ApiResponse::unaudited))
+                .orElse(CompletableFuture.completedFuture(ApiResponse.SILENCE));
     }
 
-    private CompletableFuture<ApiAnswer> reset(ApiCall call, Known found, long first) {
-        WantedConsumer consumer = found.consumer();
+    private CompletableFuture<ApiResponse> reset(ApiCall call, Known found, long first) {
+        DesiredConsumer consumer = found.consumer();
         int stream = found.stream().number();
         return call.frames()
                 .submit(stream, new FrameOperation.ResetConsumer(consumer.id(), first))
@@ -281,7 +292,7 @@ final class ConsumerApi {
         return spec.expiresNanos() > 0 && expires.compareTo(PULL_DEADLINE) < 0 ? expires : PULL_DEADLINE;
     }
 
-    private CompletableFuture<ApiAnswer> create(ApiCall call, NameRule rule) {
+    private CompletableFuture<ApiResponse> create(ApiCall call, NameRule rule) {
         return call.with(ConsumerCreateRequestJson.read(call.body()), request -> {
             if (!request.stream().equals(call.streamName())) {
                 return call.refused(JetStreamApiError.STREAM_NAME_MISMATCH);
@@ -312,7 +323,7 @@ final class ConsumerApi {
     }
 
     /** A push consumer that somebody listens to keeps its subject. */
-    private boolean movesListener(ApiCall call, @Nullable WantedConsumer known, ConsumerConfig config, Action action) {
+    private boolean movesListener(ApiCall call, @Nullable DesiredConsumer known, ConsumerConfig config, Action action) {
         if (known == null || action == Action.CREATE || !config.isPush()) {
             return false;
         }
@@ -322,12 +333,12 @@ final class ConsumerApi {
                 && services.replies().hasSubscribers(call.account(), subject);
     }
 
-    private CompletableFuture<ApiAnswer> put(
+    private CompletableFuture<ApiResponse> put(
             ApiCall call, StreamId stream, ConsumerConfig config, Action action, int maxConsumers, int attempts) {
-        WantedConsumer known = services.meta().image().stream(stream)
+        DesiredConsumer known = services.meta().image().stream(stream)
                 .map(found -> found.consumers().get(config.name()))
                 .orElse(null);
-        Optional<Rejected> forbidden = DeadLetterRights.check(
+        Optional<Rejected> forbidden = DeadLetterPermissions.check(
                 services.meta().image(), call.account(), call.request().client(), config, known);
         if (forbidden.isPresent()) {
             return call.refused(forbidden.get());
@@ -352,7 +363,7 @@ final class ConsumerApi {
                 });
     }
 
-    private CompletableFuture<ApiAnswer> created(ApiCall call, String consumer, MetaReply.Put put) {
+    private CompletableFuture<ApiResponse> created(ApiCall call, String consumer, MetaReply.Put put) {
         long revision = index.revision(call.account(), call.streamName(), put.revision());
         return descriptions.consumer(put.stream(), revision, consumer).thenApply(response -> {
             if (put.created()) {
@@ -366,7 +377,7 @@ final class ConsumerApi {
     /** Publishes an advisory where a consumer is created or updated while it is paused. */
     private void tellPause(ApiCall call, String consumer) {
         StreamAssignment stream = index.find(call.account(), call.streamName());
-        WantedConsumer known = stream == null ? null : stream.consumers().get(consumer);
+        DesiredConsumer known = stream == null ? null : stream.consumers().get(consumer);
         if (known != null && known.config().pauseUntilNanos() > now()) {
             advisories.paused(
                     new Subject(call.account(), call.streamName(), consumer),
@@ -376,7 +387,7 @@ final class ConsumerApi {
     }
 
     /** Answered once the stream has applied it, or its leader is away for too long: then it will. */
-    private CompletableFuture<ApiAnswer> deleted(
+    private CompletableFuture<ApiResponse> deleted(
             ApiCall call, StreamAssignment stream, String consumer, MetaReply reply) {
         if (!(reply instanceof MetaReply.Done done)) {
             return call.refused(reply);
@@ -388,12 +399,12 @@ final class ConsumerApi {
         });
     }
 
-    private ApiAnswer described(ApiCall call, StreamResponse response) {
+    private ApiResponse described(ApiCall call, StreamResponse response) {
         return described(call, response, 0);
     }
 
     /** @param resetSequence where the consumer was told to begin anew; 0: it wasn't */
-    private ApiAnswer described(ApiCall call, StreamResponse response, long resetSequence) {
+    private ApiResponse described(ApiCall call, StreamResponse response, long resetSequence) {
         if (response instanceof ConsumerStatuses statuses
                 && !statuses.consumers().isEmpty()) {
             StreamAssignment stream = index.find(call.account(), call.streamName());
@@ -443,12 +454,12 @@ final class ConsumerApi {
 
     private Optional<Known> known(ApiCall call) {
         StreamAssignment stream = index.find(call.account(), call.streamName());
-        WantedConsumer consumer =
+        DesiredConsumer consumer =
                 stream == null ? null : stream.consumers().get(call.arguments().get(1));
         return stream == null || consumer == null ? Optional.empty() : Optional.of(new Known(stream, consumer));
     }
 
-    private CompletableFuture<ApiAnswer> unknown(ApiCall call) {
+    private CompletableFuture<ApiResponse> unknown(ApiCall call) {
         return call.refused(
                 index.find(call.account(), call.streamName()) == null
                         ? JetStreamApiError.STREAM_NOT_FOUND
@@ -457,7 +468,7 @@ final class ConsumerApi {
 
     /** Sorted, without those that are the server's own. */
     private static List<String> names(StreamAssignment stream) {
-        TreeMap<String, WantedConsumer> sorted = new TreeMap<>(stream.consumers());
+        TreeMap<String, DesiredConsumer> sorted = new TreeMap<>(stream.consumers());
         sorted.values().removeIf(consumer -> consumer.config().direct());
         return List.copyOf(sorted.keySet());
     }
@@ -474,7 +485,7 @@ final class ConsumerApi {
         return wrong ? Optional.of(error.rejected()) : Optional.empty();
     }
 
-    private record Known(StreamAssignment stream, WantedConsumer consumer) {}
+    private record Known(StreamAssignment stream, DesiredConsumer consumer) {}
 
     /** Whether the name in the request's subject fits those in its body; each create subject has its own rule. */
     private interface NameRule {

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.stream.command.StreamRequest.DescribeConsumers;
 import io.tidemark.stream.command.StreamRequest.DescribeStream;
 import io.tidemark.stream.command.StreamResponse;

@@ -1,10 +1,13 @@
 package io.tidemark.gateway.api;
 
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.StatusLine;
 import io.tidemark.gateway.json.GoTime;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamResponse.Messages;
-import io.tidemark.stream.model.HeaderBlock;
-import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.StoredMessage;
 
 /** Sends what a direct get found: raw messages, with what isn't in them as headers. */
 final class DirectMessages {

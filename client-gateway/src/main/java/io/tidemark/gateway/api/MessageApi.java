@@ -1,12 +1,19 @@
 package io.tidemark.gateway.api;
 
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.api.request.StatusLine;
+import io.tidemark.gateway.api.request.StreamIndex;
 import io.tidemark.gateway.json.Json;
-import io.tidemark.gateway.json.MessageDeleteRequestJson;
-import io.tidemark.gateway.json.MessageSelectorJson;
-import io.tidemark.gateway.json.MessageSelectorJson.DirectProblem;
-import io.tidemark.gateway.json.MessageSelectorJson.DirectRequest;
-import io.tidemark.gateway.json.MessageSelectorJson.MessageQuery;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.json.api.MessageDeleteRequestJson;
+import io.tidemark.gateway.json.api.MessageSelectorJson;
+import io.tidemark.gateway.json.api.MessageSelectorJson.DirectProblem;
+import io.tidemark.gateway.json.api.MessageSelectorJson.DirectRequest;
+import io.tidemark.gateway.json.api.MessageSelectorJson.MessageQuery;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.stream.command.FrameOperation.Delete;
 import io.tidemark.stream.command.FrameOperation.Erase;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
@@ -15,8 +22,8 @@ import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.Messages;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +54,7 @@ final class MessageApi {
         this.index = index;
     }
 
-    CompletableFuture<ApiAnswer> get(ApiCall call) {
+    CompletableFuture<ApiResponse> get(ApiCall call) {
         return call.with(MessageSelectorJson.read(call.body()), query -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -58,7 +65,7 @@ final class MessageApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> delete(ApiCall call) {
+    CompletableFuture<ApiResponse> delete(ApiCall call) {
         return call.with(MessageDeleteRequestJson.read(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -158,7 +165,7 @@ final class MessageApi {
         return services.streams().ask(new ReadMessages(stream.number(), selector.on(valid)), deadline);
     }
 
-    private static ApiAnswer got(ApiCall call, MessageQuery query, StreamResponse response) {
+    private static ApiResponse got(ApiCall call, MessageQuery query, StreamResponse response) {
         if (response instanceof Messages found && !found.messages().isEmpty()) {
             StoredMessage message = found.messages().get(0);
             return call.success(json -> json.object("message", fields -> write(fields, message, query)))

@@ -1,15 +1,23 @@
 package io.tidemark.gateway.api;
 
 import io.tidemark.gateway.api.Descriptions.Described;
-import io.tidemark.gateway.api.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.account.AccountReservations;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.request.ApiCall;
+import io.tidemark.gateway.api.request.ApiResponse;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
+import io.tidemark.gateway.api.request.ListPage;
+import io.tidemark.gateway.api.request.ServerIdentity;
+import io.tidemark.gateway.api.request.StreamIndex;
 import io.tidemark.gateway.json.Json;
-import io.tidemark.gateway.json.PagedRequestJson;
-import io.tidemark.gateway.json.PurgeRequestJson;
-import io.tidemark.gateway.json.StreamConfigJson;
-import io.tidemark.gateway.json.StreamInfoJson;
-import io.tidemark.gateway.json.StreamInfoRequestJson;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.json.api.PagedRequestJson;
+import io.tidemark.gateway.json.api.PurgeRequestJson;
+import io.tidemark.gateway.json.api.StreamConfigJson;
+import io.tidemark.gateway.json.api.StreamInfoJson;
+import io.tidemark.gateway.json.api.StreamInfoRequestJson;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.stream.command.FrameOperation.Purge;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamRequest.DescribeStream;
@@ -17,12 +25,12 @@ import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfigRequest;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.StreamOriginRules;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRequest;
+import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +58,7 @@ final class StreamApi {
         this.clusters = new ClusterViews(services.server());
     }
 
-    CompletableFuture<ApiAnswer> create(ApiCall call) {
+    CompletableFuture<ApiResponse> create(ApiCall call) {
         return call.with(StreamConfigJson.read(call.body()), request -> {
             if (!request.raw().name().equals(call.streamName())) {
                 return call.refused(JetStreamApiError.STREAM_NAME_MISMATCH);
@@ -73,7 +81,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> update(ApiCall call) {
+    CompletableFuture<ApiResponse> update(ApiCall call) {
         return call.with(StreamConfigJson.read(call.body()), request -> {
             AccountLimits limits = call.limits().of(request.raw().replicas());
             if (limits == null) {
@@ -88,7 +96,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> names(ApiCall call) {
+    CompletableFuture<ApiResponse> names(ApiCall call) {
         return call.with(PagedRequestJson.readStreamNames(call.body()), request -> {
             List<String> names = matching(call.account(), request.subject()).stream()
                     .map(stream -> stream.config().name())
@@ -101,7 +109,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> list(ApiCall call) {
+    CompletableFuture<ApiResponse> list(ApiCall call) {
         return call.with(PagedRequestJson.readStreams(call.body()), request -> {
             ListPage<StreamAssignment> page =
                     ListPage.of(matching(call.account(), request.subject()), request.offset(), ListPage.INFOS);
@@ -114,7 +122,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> info(ApiCall call) {
+    CompletableFuture<ApiResponse> info(ApiCall call) {
         return call.with(StreamInfoRequestJson.read(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -138,7 +146,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> delete(ApiCall call) {
+    CompletableFuture<ApiResponse> delete(ApiCall call) {
         if (!call.isBodyEmpty()) {
             return call.refused(JetStreamApiError.NOT_EMPTY_REQUEST);
         }
@@ -153,7 +161,7 @@ final class StreamApi {
     }
 
     /** For the system account: deletes all streams of the call's account, some at a time. */
-    CompletableFuture<ApiAnswer> deleteAll(ApiCall call) {
+    CompletableFuture<ApiResponse> deleteAll(ApiCall call) {
         List<StreamAssignment> all = List.copyOf(index.all(call.account()));
         CompletableFuture<Void> done = CompletableFuture.allOf();
         for (int first = 0; first < all.size(); first += DELETES_AT_ONCE) {
@@ -177,7 +185,7 @@ final class StreamApi {
         });
     }
 
-    CompletableFuture<ApiAnswer> purge(ApiCall call) {
+    CompletableFuture<ApiResponse> purge(ApiCall call) {
         return call.with(PurgeRequestJson.read(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
             if (stream == null) {
@@ -194,7 +202,7 @@ final class StreamApi {
      * A purge of many messages takes several steps, so that others needn't wait for all of it. A few of them are under way at
      * once: each goes on where the one before it in the log has ended, whatever it was told. Steps that still search for what to keep go alone.
      */
-    private static CompletableFuture<ApiAnswer> purged(ApiCall call, int stream, FrameOutcome outcome, long before) {
+    private static CompletableFuture<ApiResponse> purged(ApiCall call, int stream, FrameOutcome outcome, long before) {
         if (!(outcome instanceof FrameOutcome.Purged purged)) {
             return CompletableFuture.completedFuture(call.failure(((FrameOutcome.Declined) outcome).reason()));
         }
@@ -218,7 +226,7 @@ final class StreamApi {
                 : first instanceof FrameOutcome.Purged ? second : first;
     }
 
-    private CompletableFuture<ApiAnswer> create(ApiCall call, AccountLimits limits, StreamConfig config) {
+    private CompletableFuture<ApiResponse> create(ApiCall call, AccountLimits limits, StreamConfig config) {
         if (hasTooManyConsumers(limits, config)) {
             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
         }
@@ -235,7 +243,7 @@ final class StreamApi {
                 .thenCompose(reply -> reply instanceof MetaReply.Put put ? created(call, put) : call.refused(reply));
     }
 
-    private CompletableFuture<ApiAnswer> created(ApiCall call, MetaReply.Put put) {
+    private CompletableFuture<ApiResponse> created(ApiCall call, MetaReply.Put put) {
         // nats-server says did_create for a repeated create too, unless it's clustered.
         boolean didCreate = put.created() || !services.server().isClustered();
         return described(call, put).thenApply(response -> {
@@ -258,7 +266,7 @@ final class StreamApi {
         return config.replicas() > known.replicas() && limits.weight(known.replicas()) == 0;
     }
 
-    private CompletableFuture<ApiAnswer> update(ApiCall call, AccountLimits limits, StreamConfig config) {
+    private CompletableFuture<ApiResponse> update(ApiCall call, AccountLimits limits, StreamConfig config) {
         if (hasTooManyConsumers(limits, config)) {
             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
         }
@@ -276,7 +284,7 @@ final class StreamApi {
     }
 
     /** The answer to a change of the call's stream: its info, once it has applied the change. */
-    CompletableFuture<ApiAnswer> updated(ApiCall call, MetaReply reply) {
+    CompletableFuture<ApiResponse> updated(ApiCall call, MetaReply reply) {
         if (!(reply instanceof MetaReply.Put put)) {
             return call.refused(reply);
         }
@@ -294,7 +302,7 @@ final class StreamApi {
         return descriptions.stream(put.stream(), revision);
     }
 
-    private static ApiAnswer described(ApiCall call, StreamResponse response, BiConsumer<Json, StreamStatus> fields) {
+    private static ApiResponse described(ApiCall call, StreamResponse response, BiConsumer<Json, StreamStatus> fields) {
         if (response instanceof StreamStatus status) {
             return call.success(json -> fields.accept(json, status));
         }

@@ -17,7 +17,7 @@ public final class EmptyBody {
     }
 
     /** True where the first character that is no blank opens an object or array: what optional bodies are read for. */
-    static boolean looksLikeJson(Bytes body) {
+    public static boolean looksLikeJson(Bytes body) {
         for (int i = 0; i < body.size(); i++) {
             char c = (char) body.at(i);
             if (!isBlank(c)) {
@@ -28,7 +28,7 @@ public final class EmptyBody {
     }
 
     /** The body's text without the blanks around it. */
-    static String text(Bytes body) {
+    public static String text(Bytes body) {
         return new String(body.toArray(), StandardCharsets.UTF_8).strip();
     }
 

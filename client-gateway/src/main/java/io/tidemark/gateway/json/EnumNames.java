@@ -8,40 +8,40 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** The names of an enum's constants in JSON, and the text for what is none. Built once, then immutable. */
-final class EnumNames<E extends Enum<E>> {
+public final class EnumNames<E extends Enum<E>> {
     private final Map<String, E> byName = new LinkedHashMap<>();
     private final Map<E, String> names;
     private final Function<Object, String> complaint;
     private boolean onlyStrings;
 
-    EnumNames(Class<E> type, Function<Object, String> complaint) {
+    public EnumNames(Class<E> type, Function<Object, String> complaint) {
         this.names = new EnumMap<>(type);
         this.complaint = complaint;
     }
 
     /** With the text that most of nats-server's enums have. */
-    static <E extends Enum<E>> EnumNames<E> of(Class<E> type) {
+    public static <E extends Enum<E>> EnumNames<E> of(Class<E> type) {
         return new EnumNames<>(type, value -> "can not unmarshal " + quote(JsonTree.textOf(value)));
     }
 
-    EnumNames<E> with(String name, E constant) {
+    public EnumNames<E> with(String name, E constant) {
         byName.put(name, constant);
         names.put(constant, name);
         return this;
     }
 
-    String nameOf(E constant) {
+    public String nameOf(E constant) {
         return Objects.requireNonNull(names.get(constant), constant.name());
     }
 
     /** Changes the message for values that aren't strings: for these enums nats-server complains of the type first. */
-    EnumNames<E> ofStrings() {
+    public EnumNames<E> ofStrings() {
         onlyStrings = true;
         return this;
     }
 
     /** Throws {@link JsonProblem} where the value is none of the names. */
-    E parse(Object value, Place place) {
+    public E parse(Object value, Place place) {
         if (onlyStrings && value != JsonTree.NULL) {
             GoValue.text(value, place);
         }

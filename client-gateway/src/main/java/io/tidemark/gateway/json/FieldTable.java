@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys match exactly, else without regard to case; {@code null} leaves a field alone. Built once, then immutable.
  */
-final class FieldTable<D, V> {
+public final class FieldTable<D, V> {
     private final String goType;
     private final String structName;
     private final String pathPrefix;
@@ -34,42 +34,42 @@ final class FieldTable<D, V> {
     }
 
     /** A table that refuses keys which it doesn't know. The type is named as in Go, for messages. */
-    static <D, V> FieldTable<D, V> strict(String goType) {
+    public static <D, V> FieldTable<D, V> strict(String goType) {
         return new FieldTable<>("server." + goType, goType, "", true);
     }
 
     /** A strict table for a type that embeds another in Go: messages show the embedded type in the path of each field. */
-    static <D, V> FieldTable<D, V> strictEmbedded(String goType, String embedded) {
+    public static <D, V> FieldTable<D, V> strictEmbedded(String goType, String embedded) {
         return new FieldTable<>("server." + goType, goType, embedded + ".", true);
     }
 
-    static <D, V> FieldTable<D, V> lenient(String goType) {
+    public static <D, V> FieldTable<D, V> lenient(String goType) {
         return new FieldTable<>("server." + goType, goType, "", false);
     }
 
     /** When a field is written. */
-    enum Shown {
+    public enum Shown {
         ALWAYS,
         IF_ANY
     }
 
     /** Reads a value that isn't null. */
-    interface Reader<D> {
+    public interface Reader<D> {
         void read(D draft, Object value, Place place);
     }
 
     /** A setter of a long. */
-    interface LongSetter<D> {
+    public interface LongSetter<D> {
         void set(D draft, long value);
     }
 
     /** A setter of an int. */
-    interface IntSetter<D> {
+    public interface IntSetter<D> {
         void set(D draft, int value);
     }
 
     /** A setter of a boolean. */
-    interface FlagSetter<D> {
+    public interface FlagSetter<D> {
         void set(D draft, boolean value);
     }
 
@@ -79,16 +79,16 @@ final class FieldTable<D, V> {
             boolean readsNull,
             @Nullable BiConsumer<Json, V> writer) {}
 
-    FieldTable<D, V> field(String name, Reader<D> reader, @Nullable BiConsumer<Json, V> writer) {
+    public FieldTable<D, V> field(String name, Reader<D> reader, @Nullable BiConsumer<Json, V> writer) {
         return add(new Field<>(name, reader, false, writer));
     }
 
     /** A field that is only read. */
-    FieldTable<D, V> input(String name, Reader<D> reader) {
+    public FieldTable<D, V> input(String name, Reader<D> reader) {
         return field(name, reader, null);
     }
 
-    FieldTable<D, V> text(String name, Shown shown, BiConsumer<D, String> set, Function<V, String> from) {
+    public FieldTable<D, V> text(String name, Shown shown, BiConsumer<D, String> set, Function<V, String> from) {
         return field(
                 name,
                 (draft, value, place) -> set.accept(draft, GoValue.text(value, place)),
@@ -97,19 +97,19 @@ final class FieldTable<D, V> {
                         : (json, value) -> json.textIfAny(name, from.apply(value)));
     }
 
-    FieldTable<D, V> texts(String name, BiConsumer<D, List<String>> set, Function<V, List<String>> from) {
+    public FieldTable<D, V> texts(String name, BiConsumer<D, List<String>> set, Function<V, List<String>> from) {
         return field(
                 name,
                 (draft, value, place) -> set.accept(draft, GoValue.texts(value, place)),
                 (json, value) -> json.textsIfAny(name, from.apply(value)));
     }
 
-    FieldTable<D, V> int64(String name, Shown shown, LongSetter<D> set, ToLongFunction<V> from) {
+    public FieldTable<D, V> int64(String name, Shown shown, LongSetter<D> set, ToLongFunction<V> from) {
         return number(
                 name, shown, (draft, value, place) -> set.set(draft, GoValue.signed(value, place, "int64", 64)), from);
     }
 
-    FieldTable<D, V> int32(String name, Shown shown, IntSetter<D> set, ToLongFunction<V> from) {
+    public FieldTable<D, V> int32(String name, Shown shown, IntSetter<D> set, ToLongFunction<V> from) {
         return number(
                 name,
                 shown,
@@ -117,15 +117,15 @@ final class FieldTable<D, V> {
                 from);
     }
 
-    FieldTable<D, V> integer(String name, Shown shown, IntSetter<D> set, ToLongFunction<V> from) {
+    public FieldTable<D, V> integer(String name, Shown shown, IntSetter<D> set, ToLongFunction<V> from) {
         return number(name, shown, (draft, value, place) -> set.set(draft, GoValue.integer(value, place)), from);
     }
 
-    FieldTable<D, V> nanos(String name, Shown shown, LongSetter<D> set, ToLongFunction<V> from) {
+    public FieldTable<D, V> nanos(String name, Shown shown, LongSetter<D> set, ToLongFunction<V> from) {
         return number(name, shown, (draft, value, place) -> set.set(draft, GoValue.nanos(value, place)), from);
     }
 
-    FieldTable<D, V> unsigned(String name, LongSetter<D> set, ToLongFunction<V> from) {
+    public FieldTable<D, V> unsigned(String name, LongSetter<D> set, ToLongFunction<V> from) {
         return field(name, (draft, value, place) -> set.set(draft, GoValue.unsigned(value, place)), (json, value) -> {
             long number = from.applyAsLong(value);
             if (number != 0) {
@@ -134,7 +134,7 @@ final class FieldTable<D, V> {
         });
     }
 
-    FieldTable<D, V> flag(String name, Shown shown, FlagSetter<D> set, Predicate<V> from) {
+    public FieldTable<D, V> flag(String name, Shown shown, FlagSetter<D> set, Predicate<V> from) {
         return field(
                 name,
                 (draft, value, place) -> set.set(draft, GoValue.flag(value, place)),
@@ -144,7 +144,7 @@ final class FieldTable<D, V> {
     }
 
     /** An enum, always written. Any value that isn't one of the names is an error, {@code null} too. */
-    <E extends Enum<E>> FieldTable<D, V> oneOf(
+    public <E extends Enum<E>> FieldTable<D, V> oneOf(
             String name, EnumNames<E> names, BiConsumer<D, E> set, Function<V, E> from) {
         return add(new Field<>(
                 name,
@@ -154,12 +154,12 @@ final class FieldTable<D, V> {
     }
 
     /** Fields of a nested object that are read into the same draft. */
-    FieldTable<D, V> nested(String name, FieldTable<D, ?> table, @Nullable BiConsumer<Json, V> writer) {
+    public FieldTable<D, V> nested(String name, FieldTable<D, ?> table, @Nullable BiConsumer<Json, V> writer) {
         return field(name, (draft, value, place) -> table.readAt(value, draft, place), writer);
     }
 
     /** Reads a body into the draft; the result is made from it, or says with Go's text what is wrong. */
-    <T> Checked<T> read(JsonBody body, D draft, Function<D, Checked<T>> finish) {
+    public <T> Checked<T> read(JsonBody body, D draft, Function<D, Checked<T>> finish) {
         try {
             readAt(JsonTree.parse(body.bytes()), draft, new Place("", "", body.isStrict()));
         } catch (JsonProblem problem) {
@@ -170,7 +170,7 @@ final class FieldTable<D, V> {
     }
 
     /** Throws {@link JsonProblem}. */
-    void readAt(Object tree, D draft, Place place) {
+    public void readAt(Object tree, D draft, Place place) {
         if (tree == JsonTree.NULL) {
             return;
         }
@@ -181,7 +181,7 @@ final class FieldTable<D, V> {
                 (key, value) -> readField(String.valueOf(key), value == null ? JsonTree.NULL : value, draft, place));
     }
 
-    void write(Json json, V value) {
+    public void write(Json json, V value) {
         for (Field<D, V> field : byName.values()) {
             if (field.writer() != null) {
                 field.writer().accept(json, value);

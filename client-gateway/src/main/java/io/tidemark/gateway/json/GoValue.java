@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Reads single values as Go's decoder does, with its texts where the type is wrong. */
-final class GoValue {
+public final class GoValue {
     private static final BigInteger MAX_UNSIGNED = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
     private GoValue() {}
@@ -19,15 +19,15 @@ final class GoValue {
      * @param struct the Go type that holds the field, empty for the body itself
      * @param path the field's names from the body on, joined by dots
      */
-    record Place(String struct, String path, boolean isStrict) {
-        static final Place BODY = new Place("", "", true);
+    public record Place(String struct, String path, boolean isStrict) {
+        public static final Place BODY = new Place("", "", true);
 
-        Place field(String goStruct, String name) {
+        public Place field(String goStruct, String name) {
             return new Place(goStruct, path.isEmpty() ? name : path + "." + name, isStrict);
         }
 
         /** This place as Go names it where the field's type is embedded: with that type in the path. */
-        Place embedded(String goType) {
+        public Place embedded(String goType) {
             return new Place(struct, goType + "." + path, isStrict);
         }
 
@@ -37,14 +37,14 @@ final class GoValue {
         }
     }
 
-    static String text(Object value, Place place) {
+    public static String text(Object value, Place place) {
         if (value instanceof String text) {
             return text;
         }
         throw place.mismatch(kind(value), "string");
     }
 
-    static boolean flag(Object value, Place place) {
+    public static boolean flag(Object value, Place place) {
         if (value instanceof Boolean flag) {
             return flag;
         }
@@ -52,7 +52,7 @@ final class GoValue {
     }
 
     /** A whole number of a signed Go type of that many bits. */
-    static long signed(Object value, Place place, String type, int bits) {
+    public static long signed(Object value, Place place, String type, int bits) {
         BigInteger number = whole(value, place, type);
         if (number.bitLength() >= bits) {
             throw place.mismatch("number " + number, type);
@@ -60,7 +60,7 @@ final class GoValue {
         return number.longValue();
     }
 
-    static long unsigned(Object value, Place place) {
+    public static long unsigned(Object value, Place place) {
         BigInteger number = whole(value, place, "uint64");
         if (number.signum() < 0 || number.compareTo(MAX_UNSIGNED) > 0) {
             throw place.mismatch("number " + number, "uint64");
@@ -69,17 +69,17 @@ final class GoValue {
     }
 
     /** Go's {@code int}, which has 64 bits; what is beyond ours becomes the nearest one. */
-    static int integer(Object value, Place place) {
+    public static int integer(Object value, Place place) {
         long number = signed(value, place, "int", 64);
         return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
     }
 
-    static long nanos(Object value, Place place) {
+    public static long nanos(Object value, Place place) {
         return signed(value, place, "time.Duration", 64);
     }
 
     /** An RFC 3339 time as nanoseconds since the epoch. */
-    static long time(Object value) {
+    public static long time(Object value) {
         if (!(value instanceof String text)) {
             throw new JsonProblem("Time.UnmarshalJSON: input is not a JSON string");
         }
@@ -88,14 +88,14 @@ final class GoValue {
                         + "\" as \"2006-01-02T15:04:05Z07:00\": cannot parse \"" + text + "\" as \"2006\""));
     }
 
-    static List<?> list(Object value, Place place, String type) {
+    public static List<?> list(Object value, Place place, String type) {
         if (value instanceof List<?> list) {
             return list;
         }
         throw place.mismatch(kind(value), type);
     }
 
-    static List<String> texts(Object value, Place place) {
+    public static List<String> texts(Object value, Place place) {
         List<String> texts = new ArrayList<>();
         for (Object item : list(value, place, "[]string")) {
             texts.add(item == JsonTree.NULL ? "" : text(item, place));
@@ -103,7 +103,7 @@ final class GoValue {
         return texts;
     }
 
-    static List<Long> nanosList(Object value, Place place) {
+    public static List<Long> nanosList(Object value, Place place) {
         List<Long> nanos = new ArrayList<>();
         for (Object item : list(value, place, "[]time.Duration")) {
             nanos.add(item == JsonTree.NULL ? 0L : nanos(item, place));
@@ -111,7 +111,7 @@ final class GoValue {
         return nanos;
     }
 
-    static Map<String, String> textMap(Object value, Place place) {
+    public static Map<String, String> textMap(Object value, Place place) {
         if (!(value instanceof Map<?, ?> map)) {
             throw place.mismatch(kind(value), "map[string]string");
         }

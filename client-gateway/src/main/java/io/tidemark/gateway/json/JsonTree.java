@@ -20,11 +20,11 @@ import java.util.Map;
  * {@code Boolean}, a {@link JsonNumber}, or {@link #NULL}. The whole body is parsed before a field is looked at, so that a
  * syntax error comes first. As in Go, what isn't Unicode in a string becomes U+FFFD.
  */
-final class JsonTree {
-    static final Object NULL = new Object();
+public final class JsonTree {
+    public static final Object NULL = new Object();
 
     /** JSON is UTF-8 here: Jackson would take a body that begins with zero bytes for UTF-16 or UTF-32. */
-    static final JsonFactory FACTORY =
+    public static final JsonFactory FACTORY =
             JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
     private JsonTree() {}
@@ -33,7 +33,7 @@ final class JsonTree {
     record JsonNumber(String text) {}
 
     /** Throws {@link JsonProblem} where the body isn't one JSON value. */
-    static Object parse(Bytes body) {
+    public static Object parse(Bytes body) {
         try (JsonParser parser = parserOf(body)) {
             if (parser.nextToken() == null) {
                 throw new JsonProblem("unexpected end of JSON input");
@@ -70,19 +70,19 @@ final class JsonTree {
     }
 
     /** The text with U+FFFD for each unpaired surrogate, which has no UTF-8 form and wouldn't survive being stored. */
-    static String wellFormed(String text) {
-        char[] mended = null;
+    public static String wellFormed(String text) {
+        char[] fixed = null;
         for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
             if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
-                mended = mended == null ? text.toCharArray() : mended;
-                mended[i] = '\ufffd';
+                fixed = fixed == null ? text.toCharArray() : fixed;
+                fixed[i] = '\ufffd';
             }
         }
-        return mended == null ? text : new String(mended);
+        return fixed == null ? text : new String(fixed);
     }
 
     /** The value as JSON text again, for messages. */
-    static String textOf(Object value) {
+    public static String textOf(Object value) {
         if (value instanceof String text) {
             return "\"" + text + "\"";
         }

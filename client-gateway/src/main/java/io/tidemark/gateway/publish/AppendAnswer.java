@@ -2,12 +2,12 @@ package io.tidemark.gateway.publish;
 
 import io.tidemark.gateway.publish.StreamAppender.Appended;
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.gateway.subject.StreamTarget;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.gateway.publish;
 
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.publish.StreamAppender.Appended;
-import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.StreamClient;

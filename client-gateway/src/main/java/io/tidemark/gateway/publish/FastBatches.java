@@ -1,7 +1,7 @@
 package io.tidemark.gateway.publish;
 
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.gateway.subject.StreamTarget;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 public final class IngestLimits implements StreamClient {
     private final StreamClient streams;
     private final Load max;
-    private final Map<Integer, Load> underWay = new HashMap<>();
+    private final Map<Integer, Load> inFlight = new HashMap<>();
 
     private record Load(long messages, long bytes) {
         private static final Load NONE = new Load(0, 0);
@@ -57,16 +57,16 @@ public final class IngestLimits implements StreamClient {
     }
 
     private synchronized boolean claim(int stream, MessageBlock block) {
-        Load load = underWay.getOrDefault(stream, Load.NONE);
+        Load load = inFlight.getOrDefault(stream, Load.NONE);
         boolean hasRoom = load.messages < max.messages && load.bytes < max.bytes;
         if (hasRoom) {
-            underWay.put(stream, load.plus(block, 1));
+            inFlight.put(stream, load.plus(block, 1));
         }
         return hasRoom;
     }
 
     private synchronized void release(int stream, MessageBlock block) {
-        underWay.computeIfPresent(stream, (number, load) -> load.plus(block, -1));
-        underWay.remove(stream, Load.NONE);
+        inFlight.computeIfPresent(stream, (number, load) -> load.plus(block, -1));
+        inFlight.remove(stream, Load.NONE);
     }
 }

@@ -1,9 +1,9 @@
 package io.tidemark.gateway.publish;
 
-import io.tidemark.gateway.subject.Message;
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.stream.model.JetStreamApiError;

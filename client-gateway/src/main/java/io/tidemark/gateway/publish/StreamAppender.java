@@ -3,7 +3,7 @@ package io.tidemark.gateway.publish;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.tidemark.gateway.route;
 
 import io.tidemark.gateway.route.proto.InterestChange;
-import io.tidemark.gateway.subject.LocalInterest;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.LocalInterest;
+import io.tidemark.meta.bootstrap.Announcement;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

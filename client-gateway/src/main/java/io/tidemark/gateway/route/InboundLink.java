@@ -8,14 +8,14 @@ import io.tidemark.gateway.route.proto.Pong;
 import io.tidemark.gateway.route.proto.Refusal;
 import io.tidemark.gateway.route.proto.RouteItem;
 import io.tidemark.gateway.route.proto.SlowReceiver;
+import io.tidemark.gateway.subject.Backpressure;
 import io.tidemark.gateway.subject.Burst;
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A line that another node dialled: hears what that one tells, answers its calls. Owned by the line's event loop. */
-final class InboundLink implements Line.End, Wire.Reader {
+final class InboundLink implements LinkStream.End, Wire.Reader {
     private static final RouteItem PONG =
             RouteItem.newBuilder().setPong(Pong.getDefaultInstance()).build();
 
@@ -41,7 +41,7 @@ final class InboundLink implements Line.End, Wire.Reader {
         void interest(InboundLink link, InterestChange change);
 
         /** The node is linked to these. */
-        void acquaintances(List<Acquaintance> nodes);
+        void knownPeers(List<Acquaintance> nodes);
 
         /** All that the node's clients listen to has been told. */
         void interestComplete(InboundLink link);
@@ -58,7 +58,7 @@ final class InboundLink implements Line.End, Wire.Reader {
         void down(InboundLink link);
     }
 
-    private final Line line;
+    private final LinkStream line;
     private final Events events;
     private final Sender sender;
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -70,7 +70,7 @@ final class InboundLink implements Line.End, Wire.Reader {
     private long messages;
     private long messageBytes;
 
-    InboundLink(Line line, HeapBudget.Share memory, Events events) {
+    InboundLink(LinkStream line, HeapBudget.Share memory, Events events) {
         this.line = line;
         this.events = events;
         sender = new Sender(memory, line::execute, () -> !ended.get() && line.isWritable(), line::write);
@@ -128,7 +128,7 @@ final class InboundLink implements Line.End, Wire.Reader {
         switch (item.getKindCase()) {
             case INTEREST -> events.interest(this, item.getInterest());
             case INTEREST_COMPLETE -> events.interestComplete(this);
-            case ACQUAINTANCES -> events.acquaintances(item.getAcquaintances().getNodesList());
+            case ACQUAINTANCES -> events.knownPeers(item.getAcquaintances().getNodesList());
             case PING -> send(PONG);
             default -> {
                 // Something that a newer node sends: it's told of our feature level and knows that we pass it over.
@@ -137,7 +137,7 @@ final class InboundLink implements Line.End, Wire.Reader {
     }
 
     @Override
-    public void message(Delivery delivery, Followers followers) {
+    public void message(Delivery delivery, MessageRunReader followers) {
         if (theirs != null) {
             RouteCache cache = caches.get(delivery.account());
             if (cache == null) {
@@ -150,7 +150,7 @@ final class InboundLink implements Line.End, Wire.Reader {
             }
             messages += 1 + followers.takenMessages();
             messageBytes += delivery.message().size() + followers.takenBytes();
-            if (Congestion.takeSlow()) {
+            if (Backpressure.takeSlow()) {
                 tellSlow(delivery);
             }
         }

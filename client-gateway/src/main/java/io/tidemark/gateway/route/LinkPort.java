@@ -9,8 +9,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
-import io.tidemark.gateway.door.Sockets;
-import io.tidemark.storage.DaemonThreads;
+import io.tidemark.gateway.listener.Sockets;
+import io.tidemark.storage.runtime.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ final class LinkPort implements AutoCloseable {
     private static final int STRANGERS_SECONDS = 10;
 
     private final RouteConfig config;
-    private final LinkProofs proofs;
+    private final LinkAuthentication proofs;
     private final EventLoopGroup loops = Sockets.loops(
             Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() / 2)),
             DaemonThreads.named("route"));
@@ -36,11 +36,11 @@ final class LinkPort implements AutoCloseable {
 
     LinkPort(RouteConfig config) {
         this.config = config;
-        proofs = new LinkProofs(config.secret());
+        proofs = new LinkAuthentication(config.secret());
     }
 
     /** Opens the listener; returns its port. Throws {@link IOException} where it can't. */
-    int listen(Function<Line, Line.End> accept) throws IOException {
+    int listen(Function<LinkStream, LinkStream.End> accept) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                 new InetSocketAddress(config.listenHost(), Math.max(0, config.listenPort())));
         LinkTls.accepting(builder, config.tls());
@@ -53,9 +53,10 @@ final class LinkPort implements AutoCloseable {
                 .maxConnectionIdle(STRANGERS_SECONDS, TimeUnit.SECONDS)
                 .addService(ServerServiceDefinition.builder("tidemark.route")
                         .addMethod(
-                                GrpcLine.LINK,
-                                (call, headers) -> new GrpcLine.Accepted(call, currentLoop(call), accept).listener())
-                        .addMethod(LinkProofs.GREET, proofs::greet)
+                                GrpcLinkStream.LINK,
+                                (call, headers) ->
+                                        new GrpcLinkStream.Accepted(call, currentLoop(call), accept).listener())
+                        .addMethod(LinkAuthentication.GREET, proofs::greet)
                         .build())
                 .intercept(proofs)
                 .build()
@@ -81,7 +82,7 @@ final class LinkPort implements AutoCloseable {
      * @param failed hears why there is none
      * @return the line to be: to close it gives the attempt up
      */
-    Line dial(String address, Function<Line, Line.End> using, Consumer<Throwable> failed) {
+    LinkStream dial(String address, Function<LinkStream, LinkStream.End> using, Consumer<Throwable> failed) {
 
         EventLoop loop = loops.next();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(NodeNames.target(address));
@@ -94,7 +95,7 @@ final class LinkPort implements AutoCloseable {
                 .flowControlWindow(WINDOW_BYTES)
                 .disableRetry()
                 .build();
-        GrpcLine.Dialled line = new GrpcLine.Dialled(channel, loop);
+        GrpcLinkStream.Dialled line = new GrpcLinkStream.Dialled(channel, loop);
         line.execute(() -> line.start(using, failed));
         return line;
     }

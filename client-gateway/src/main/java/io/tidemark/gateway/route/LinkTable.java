@@ -5,9 +5,9 @@ import io.tidemark.gateway.route.proto.Acquaintances;
 import io.tidemark.gateway.route.proto.InterestChange;
 import io.tidemark.gateway.route.proto.InterestComplete;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.LocalInterest;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.LocalInterest;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -134,7 +134,7 @@ final class LinkTable {
     }
 
     /** Each node tells the others whom it is linked to, so that one address is enough to find all. Under this lock. */
-    private void tellAcquaintances() {
+    private void tellKnownPeers() {
         Acquaintances.Builder nodes = Acquaintances.newBuilder();
         for (String name : up.keySet()) {
             Announcement theirs = announced.get(name);
@@ -153,7 +153,7 @@ final class LinkTable {
         addresses.members(routeAddresses);
     }
 
-    synchronized void acquaintances(List<Acquaintance> nodes) {
+    synchronized void knownPeers(List<Acquaintance> nodes) {
         for (Acquaintance node : nodes) {
             if (!node.getNode().equals(self.node())) {
                 addresses.heard(node.getNode(), node.getRouteAddress(), System.nanoTime());
@@ -283,7 +283,7 @@ final class LinkTable {
         }
         note(theirs);
         OutboundLink present = up.getOrDefault(name, briefed.get(name));
-        if (present == null && mine != null && LinkJudge.mayBeOne(mine, theirs)) {
+        if (present == null && mine != null && LinkPolicy.mayBeOne(mine, theirs)) {
             briefed.put(name, link);
             return Standing.NEW;
         }
@@ -305,7 +305,7 @@ final class LinkTable {
             up.put(name, link);
             upView = Map.copyOf(up);
             LOG.info("Route up node={} address={}", name, link.address());
-            tellAcquaintances();
+            tellKnownPeers();
             link.send(INTEREST_COMPLETE);
         }
     }

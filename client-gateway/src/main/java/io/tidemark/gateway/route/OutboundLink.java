@@ -3,8 +3,8 @@ package io.tidemark.gateway.route;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Ping;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import java.time.Duration;
@@ -45,11 +45,11 @@ final class OutboundLink {
     private final Sender sender;
     private final Map<Long, CompletableFuture<Bytes>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
-    private final Silence silence;
-    private volatile @Nullable Line dialled;
+    private final LinkIdleTimer silence;
+    private volatile @Nullable LinkStream dialled;
 
     /** Null before the other side has answered. */
-    private volatile @Nullable Line line;
+    private volatile @Nullable LinkStream line;
 
     private final Instant start = Instant.now();
 
@@ -64,16 +64,16 @@ final class OutboundLink {
         this.address = address;
         this.port = port;
         this.events = events;
-        silence = new Silence(nowNanos);
+        silence = new LinkIdleTimer(nowNanos);
         sender = new Sender(memory, this::onLine, this::isReady, this::write);
     }
 
     /** Connects; what was sent before waits for it. The link may be down again before this returns. */
     void open(RouteItem hello) {
         sender.send(Wire.item(hello));
-        Line attempt = port.dial(address, Heard::new, failure -> {
-            if (failure instanceof LinkProofs.StrangerException) {
-                events.refused(this, LinkProofs.REFUSED);
+        LinkStream attempt = port.dial(address, Heard::new, failure -> {
+            if (failure instanceof LinkAuthentication.StrangerException) {
+                events.refused(this, LinkAuthentication.REFUSED);
             }
             close(String.valueOf(failure.getMessage()));
         });
@@ -84,7 +84,7 @@ final class OutboundLink {
     }
 
     private void onLine(Runnable task) {
-        Line open = line;
+        LinkStream open = line;
         if (open == null) {
             task.run();
         } else {
@@ -93,7 +93,7 @@ final class OutboundLink {
     }
 
     private boolean isReady() {
-        Line open = line;
+        LinkStream open = line;
         return open != null && !closed && open.isWritable();
     }
 
@@ -178,7 +178,7 @@ final class OutboundLink {
         return new RouteTraffic(start, idle, rttNanos, sender.queuedBytes(), sender.sent(), received, subscriptions);
     }
 
-    /** See {@link Silence}. */
+    /** See {@link LinkIdleTimer}. */
     long silentNanos(long nowNanos) {
         return silence.nanos(nowNanos);
     }
@@ -188,7 +188,7 @@ final class OutboundLink {
             return;
         }
         closed = true;
-        Line attempt = dialled;
+        LinkStream attempt = dialled;
         if (attempt != null) {
             attempt.close();
         }
@@ -208,11 +208,11 @@ final class OutboundLink {
     }
 
     /** Reads what the other node answers on the line. */
-    private final class Heard implements Line.End, Wire.Reader {
+    private final class Heard implements LinkStream.End, Wire.Reader {
         private final Wire.Texts texts = new Wire.Texts();
-        private final Line from;
+        private final LinkStream from;
 
-        Heard(Line open) {
+        Heard(LinkStream open) {
             from = open;
             line = open;
             silence.heard(System.nanoTime());

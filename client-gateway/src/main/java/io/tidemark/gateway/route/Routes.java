@@ -3,21 +3,21 @@ package io.tidemark.gateway.route;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Acquaintance;
 import io.tidemark.gateway.route.proto.InterestChange;
-import io.tidemark.gateway.subject.InternalService;
-import io.tidemark.gateway.subject.Links;
-import io.tidemark.gateway.subject.LocalInterest;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Links;
+import io.tidemark.gateway.subject.interest.LocalInterest;
 import io.tidemark.meta.MetaLink;
-import io.tidemark.meta.founding.Announcement;
-import io.tidemark.meta.founding.Neighbours;
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.meta.bootstrap.Neighbours;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.DaemonThreads;
-import io.tidemark.stream.LeaderLink;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.storage.runtime.DaemonThreads;
+import io.tidemark.stream.model.message.MessageRun;
+import io.tidemark.stream.port.LeaderLink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's links to all others: dials every address that it is told of, by the configuration or by other nodes, until each
- * other node has one link from here. {@link LinkTable} knows the links, {@link LinkKeeper} cares for them. Any thread.
+ * other node has one link from here. {@link LinkTable} knows the links, {@link LinkMaintainer} cares for them. Any thread.
  */
-public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbours, AutoCloseable {
+public final class Routes implements Links, LeaderLink, SnapshotTransport, Neighbours, AutoCloseable {
     /** What a message may have, headers included, to reach the clients of other nodes. */
     public static final int MAX_MESSAGE_BYTES = Wire.MAX_BODY_BYTES;
 
@@ -55,8 +55,8 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     private final HeapBudget.Share memory;
     private final LinkPort port;
     private final LinkTable links;
-    private final LinkJudge judge;
-    private final LinkKeeper keeper;
+    private final LinkPolicy judge;
+    private final LinkMaintainer keeper;
     private final AnnouncedInterest announced;
     private final SlowSubjects slowSubjects = new SlowSubjects();
     private final Map<RouteService.Kind, RouteService> services = new EnumMap<>(RouteService.Kind.class);
@@ -73,8 +73,8 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         this.router = router;
         port = new LinkPort(config);
         links = new LinkTable(config, self, router);
-        judge = new LinkJudge(config.clusterName(), links);
-        keeper = new LinkKeeper(links, this::dial);
+        judge = new LinkPolicy(config.clusterName(), links);
+        keeper = new LinkMaintainer(links, this::dial);
         announced = new AnnouncedInterest(
                 router, task -> DaemonThreads.named("route").newThread(task).start());
         services.put(RouteService.Kind.HEARD, request -> CompletableFuture.completedFuture(Bytes.EMPTY));
@@ -235,7 +235,7 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
     private @Nullable OutboundLink alive(PeerId node) {
         OutboundLink link = links.up().get(node.node());
         Announcement theirs = link == null ? null : link.theirs();
-        return link != null && theirs != null && theirs.id().equals(node) && LinkKeeper.isAlive(link) ? link : null;
+        return link != null && theirs != null && theirs.id().equals(node) && LinkMaintainer.isAlive(link) ? link : null;
     }
 
     /** What all linked nodes answer that do so within the time. */
@@ -411,8 +411,8 @@ public final class Routes implements Links, LeaderLink, RangeTransfer, Neighbour
         }
 
         @Override
-        public void acquaintances(List<Acquaintance> nodes) {
-            links.acquaintances(nodes);
+        public void knownPeers(List<Acquaintance> nodes) {
+            links.knownPeers(nodes);
             keeper.dialSoon();
         }
 

@@ -2,9 +2,9 @@ package io.tidemark.gateway.route;
 
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.memory.Pieces;
+import io.tidemark.gateway.subject.Backpressure;
 import io.tidemark.gateway.subject.Burst;
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * side does. Publishers and consumers are asked to stop while much is waiting. A link that is full all the same drops messages
  * once the links' share of the memory is used up; {@link #dropped} counts them.
  */
-final class Sender implements Congestion.Room {
+final class Sender implements Backpressure.Room {
     private static final int FRAME_BYTES = 128 << 10;
 
     private static final long HOLD_BYTES = 8L << 20;
@@ -88,7 +88,7 @@ final class Sender implements Congestion.Room {
             isFull = queuedBytes > HOLD_BYTES;
         }
         if (isFull) {
-            Congestion.full(this);
+            Backpressure.full(this);
         }
         tell(news);
         return true;

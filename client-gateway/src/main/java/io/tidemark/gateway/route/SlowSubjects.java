@@ -1,7 +1,7 @@
 package io.tidemark.gateway.route;
 
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.subject.Backpressure;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +35,7 @@ final class SlowSubjects {
             return;
         }
         if (until - System.nanoTime() > 0) {
-            Congestion.slow();
+            Backpressure.slow();
         } else {
             untilNanos.remove(subject, until);
         }

@@ -1,10 +1,10 @@
 package io.tidemark.gateway.route;
 
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.InternalService;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.gateway.subject.RelayedRights;
+import io.tidemark.gateway.subject.Backpressure;
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.RelayedPermissions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Brings requests to the JetStream API, and acks, from a node without a store to one that has one. A stream's leader may answer
  * from yet another node: so a request leaves once all nodes know what its client listens to. Any thread.
  */
-final class StoreRelay implements InternalService, Congestion.Room {
+final class StoreRelay implements InternalService, Backpressure.Room {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRelay.class);
     /** Beyond it clients are asked to stop, until half of it is left. */
     private static final long HOLD_BYTES = 8L << 20;
@@ -67,7 +67,7 @@ final class StoreRelay implements InternalService, Congestion.Room {
             return false;
         }
         Message message =
-                new Message(request.subject(), request.reply(), RelayedRights.headers(request), request.payload());
+                new Message(request.subject(), request.reply(), RelayedPermissions.headers(request), request.payload());
         Delivery delivery = Delivery.forServices(request.requester().account(), message);
         boolean isFull;
         synchronized (this) {
@@ -84,7 +84,7 @@ final class StoreRelay implements InternalService, Congestion.Room {
             isFull = waitingBytes > HOLD_BYTES;
         }
         if (isFull) {
-            Congestion.full(this);
+            Backpressure.full(this);
         }
         go();
         return true;

@@ -3,9 +3,9 @@ package io.tidemark.gateway.route;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.gateway.route.proto.Hello;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
@@ -48,7 +48,7 @@ final class Wire {
         void item(RouteItem item);
 
         /** What it takes of {@code followers} isn't shown again. */
-        default void message(Delivery delivery, Followers followers) {}
+        default void message(Delivery delivery, MessageRunReader followers) {}
 
         default void call(long id, int service, Bytes request) {}
 
@@ -94,7 +94,7 @@ final class Wire {
     /** Shows a frame's items until {@code isOver}. Throws {@link IllegalArgumentException} where it can't be read. */
     static void read(Bytes frame, Texts texts, Reader reader, BooleanSupplier isOver) {
         BytesReader in = new BytesReader(frame);
-        Followers followers = new Followers(frame);
+        MessageRunReader followers = new MessageRunReader(frame);
         while (in.remaining() > 0 && !isOver.getAsBoolean()) {
             int kind = in.u8();
             Bytes item = in.bytes(in.i32());

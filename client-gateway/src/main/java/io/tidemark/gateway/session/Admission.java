@@ -3,10 +3,10 @@ package io.tidemark.gateway.session;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tidemark.gateway.access.AuthResult;
 import io.tidemark.gateway.access.Authenticator;
 import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.access.Verdict;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.security.SecureRandom;
@@ -28,19 +28,19 @@ final class Admission {
     private final Channel channel;
     private final EventLoop loop;
     private final SessionSetup setup;
-    private final Doorway doorway;
+    private final BoundListener boundListener;
     private final String nonce;
     private @Nullable ScheduledFuture<?> timer;
-    private @Nullable CompletableFuture<Verdict> judgement;
-    private @Nullable Authenticator judge;
+    private @Nullable CompletableFuture<AuthResult> authentication;
+    private @Nullable Authenticator authenticate;
 
     /** {@code id} is the session's number. */
-    Admission(long id, Channel channel, EventLoop loop, SessionSetup setup, Doorway doorway) {
+    Admission(long id, Channel channel, EventLoop loop, SessionSetup setup, BoundListener boundListener) {
         this.id = id;
         this.channel = channel;
         this.loop = loop;
         this.setup = setup;
-        this.doorway = doorway;
+        this.boundListener = boundListener;
         this.nonce = isOfLeafs() || users().needsNonce() ? newNonce() : "";
     }
 
@@ -52,7 +52,7 @@ final class Admission {
 
     /** What stands before the connection's number in the log. */
     String label() {
-        return switch (doorway.door().type()) {
+        return switch (boundListener.listener().type()) {
             case STANDARD -> "cid";
             case WEBSOCKET -> "wid";
             case LEAFNODE -> "lid";
@@ -61,7 +61,7 @@ final class Admission {
 
     /** What INFO says to this client. */
     ServerInfo info(long maxPayload) {
-        return doorway.info(setup.sessions(), nonce).with(users().isRequired(), maxPayload);
+        return boundListener.info(setup.sessions(), nonce).with(users().isRequired(), maxPayload);
     }
 
     /** The user of a client without credentials, if there is one; servers always need credentials. */
@@ -70,44 +70,45 @@ final class Admission {
     }
 
     ConnectionType type() {
-        return doorway.door().type();
+        return boundListener.listener().type();
     }
 
     boolean isOfLeafs() {
-        return doorway.door().type() == ConnectionType.LEAFNODE;
+        return boundListener.listener().type() == ConnectionType.LEAFNODE;
     }
 
     private Authenticator users() {
-        return setup.authenticator().behind(doorway.door().type());
+        return setup.authenticator().behind(boundListener.listener().type());
     }
 
     /** Calls {@code onTimeout} where no credentials are shown in time. */
     void awaitCredentials(Runnable onTimeout) {
-        long nanos = doorway.door()
+        long nanos = boundListener
+                .listener()
                 .timeToConnect(setup.limits().times().authTimeout())
                 .toNanos();
         timer = loop.schedule(onTimeout, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Judges what the client shows; however long that takes, its time isn't running any more. */
-    CompletableFuture<Verdict> judge(ConnectOptions said) {
-        return judgeAgain(said, "");
+    CompletableFuture<AuthResult> authenticate(ConnectOptions said) {
+        return reauthenticate(said, "");
     }
 
-    /** See {@link Authenticator#judgeAgain}. */
-    CompletableFuture<Verdict> judgeAgain(ConnectOptions said, String calloutJwt) {
+    /** See {@link Authenticator#reauthenticate}. */
+    CompletableFuture<AuthResult> reauthenticate(ConnectOptions said, String calloutJwt) {
         stop();
         Authenticator now = users();
-        CompletableFuture<Verdict> verdict =
-                now.judgeAgain(doorway.door().present(channel, id, said, nonce), calloutJwt);
-        judge = now;
-        judgement = verdict;
-        return verdict;
+        CompletableFuture<AuthResult> authResult =
+                now.reauthenticate(boundListener.listener().present(channel, id, said, nonce), calloutJwt);
+        authenticate = now;
+        authentication = authResult;
+        return authResult;
     }
 
     /** True where other rules hold than those that the client was judged by. */
     boolean isOutdated() {
-        return judge != null && judge != users();
+        return authenticate != null && authenticate != users();
     }
 
     /** Calls {@code onExpiry} when the user has to leave. */
@@ -126,8 +127,8 @@ final class Admission {
         if (timer != null) {
             timer.cancel(false);
         }
-        if (judgement != null) {
-            judgement.cancel(false);
+        if (authentication != null) {
+            authentication.cancel(false);
         }
     }
 }

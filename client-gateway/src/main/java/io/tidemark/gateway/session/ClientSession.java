@@ -1,30 +1,32 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.gateway.subject.StandIn;
-import io.tidemark.gateway.subject.Subscription;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.subject.ReplyForwarder;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.gateway.wire.ServerInfo;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a NATS client. Owned by its event loop. */
 final class ClientSession extends Session {
     /** Null until the node begins to shut down. */
-    private volatile @Nullable Farewell drain;
+    private volatile @Nullable ClientDrain drain;
 
-    ClientSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
-        super(channel, loop, setup, doorway);
+    ClientSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
+        super(channel, loop, setup, boundListener);
     }
 
-    /** Closes the connection for a shutdown, with a {@link Farewell} if the client can move to another node. Any thread. */
+    /** Closes the connection for a shutdown, with a {@link ClientDrain} if the client can move to another node. Any thread. */
     @Override
     void dismiss(Runnable done) {
         loop.execute(() -> {
             if (!isClosed() && login.isIn() && setup.router().hasOtherNodes()) {
-                Farewell begun = new Farewell(
+                ClientDrain begun = new ClientDrain(
                         this,
                         loop,
-                        new StandIn(
+                        new ReplyForwarder(
                                 setup.router(), client.account(), setup.memory().outputs()));
                 drain = begun;
                 begun.begin(output, done);
@@ -37,7 +39,7 @@ final class ClientSession extends Session {
 
     @Override
     void writeInfo(ServerInfo info) {
-        speaker.info(info);
+        writer.info(info);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.gateway.session;
 
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.tidemark.gateway.session.info.CloseReason;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;

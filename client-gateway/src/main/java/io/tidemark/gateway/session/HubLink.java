@@ -2,6 +2,7 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
 import io.tidemark.gateway.session.LeafRemote.Hub;
+import io.tidemark.gateway.session.loop.GatewayLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ final class HubLink {
 
     private final LeafRemote remote;
     private final BooleanSupplier isChosen;
-    private final BiFunction<InetSocketAddress, HubVisit, CompletableFuture<Channel>> connect;
+    private final BiFunction<InetSocketAddress, LeafHandshake, CompletableFuture<Channel>> connect;
     private final GatewayLoop loop;
     private int attempts;
     /** Since a hub was reached last. */
@@ -41,7 +42,7 @@ final class HubLink {
     HubLink(
             LeafRemote remote,
             BooleanSupplier isChosen,
-            BiFunction<InetSocketAddress, HubVisit, CompletableFuture<Channel>> connect,
+            BiFunction<InetSocketAddress, LeafHandshake, CompletableFuture<Channel>> connect,
             GatewayLoop loop) {
         this.remote = remote;
         this.isChosen = isChosen;
@@ -53,21 +54,21 @@ final class HubLink {
     void check() {
         if (!isChosen.getAsBoolean()) {
             if (channel != null) {
-                LOG.info("another node of this cluster links it to the hub from here on");
+                LOG.info("closing the leaf node connection: another node of this cluster now connects to the hub");
                 channel.close();
             }
         } else if (!isBusy && loop.nanoTime() - notBefore >= 0) {
             isBusy = true;
             Hub hub = remote.hubs().get(attempts % remote.hubs().size());
-            HubVisit visit = new HubVisit(remote, hub);
+            LeafHandshake handshake = new LeafHandshake(remote, hub);
             // Names are looked up elsewhere: that may take long.
             CompletableFuture.supplyAsync(() -> new InetSocketAddress(hub.host(), hub.port()))
-                    .thenComposeAsync(address -> connect.apply(address, visit), loop::execute)
-                    .whenCompleteAsync((opened, failure) -> opened(visit, opened, failure), loop::execute);
+                    .thenComposeAsync(address -> connect.apply(address, handshake), loop::execute)
+                    .whenCompleteAsync((opened, failure) -> opened(handshake, opened, failure), loop::execute);
         }
     }
 
-    private void opened(HubVisit visit, @Nullable Channel opened, @Nullable Throwable failure) {
+    private void opened(LeafHandshake handshake, @Nullable Channel opened, @Nullable Throwable failure) {
         if (opened == null) {
             attempts++;
             failures++;
@@ -75,11 +76,11 @@ final class HubLink {
             if (failures % 3600 == 1) {
                 LOG.error(
                         "Error trying to connect as leafnode to remote server \"{}\" (attempt {}): {}",
-                        visit,
+                        handshake,
                         failures,
                         String.valueOf(failure == null ? "" : failure.getMessage()));
             }
-            ended(visit);
+            ended(handshake);
             return;
         }
         channel = opened;
@@ -87,14 +88,14 @@ final class HubLink {
         opened.closeFuture()
                 .addListener(closed -> loop.execute(() -> {
                     attempts++;
-                    ended(visit);
+                    ended(handshake);
                 }));
     }
 
-    private void ended(HubVisit visit) {
+    private void ended(LeafHandshake handshake) {
         channel = null;
         isBusy = false;
         long jitter = ThreadLocalRandom.current().nextLong(RETRY.toNanos());
-        notBefore = loop.nanoTime() + RETRY.plus(visit.pause()).toNanos() + jitter;
+        notBefore = loop.nanoTime() + RETRY.plus(handshake.pause()).toNanos() + jitter;
     }
 }

@@ -1,22 +1,24 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
-import io.tidemark.gateway.access.SubjectRules;
-import io.tidemark.gateway.json.LeafJson;
+import io.tidemark.gateway.access.SubjectPermissions;
+import io.tidemark.gateway.json.protocol.LeafJson;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.wire.ClientOp;
-import io.tidemark.gateway.wire.LeafGreeting;
+import io.tidemark.gateway.wire.LeafHello;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that a leaf node has opened to this node, its hub. */
 final class InboundLeafSession extends LeafSession {
-    InboundLeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
-        super(channel, loop, setup, doorway);
+    InboundLeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
+        super(channel, loop, setup, boundListener);
     }
 
     @Override
     @Nullable
     ClientOp onConnect(ClientOp.Connect connect) {
-        LeafGreeting said = LeafJson.read(connect.json()).orElse(null);
+        LeafHello said = LeafJson.read(connect.json()).orElse(null);
         String cluster = setup.sessions().info().cluster().name();
         if (said == null) {
             close(CloseReason.PROTOCOL_VIOLATION);
@@ -30,7 +32,7 @@ final class InboundLeafSession extends LeafSession {
             fail("a remote with hub: true is not supported yet", CloseReason.PROTOCOL_VIOLATION);
         } else {
             String origin = said.cluster().isEmpty() ? said.server() + "/" + id() : said.cluster();
-            leaf.identified(said, origin, new SubjectRules(null, said.denied()));
+            leaf.identified(said, origin, new SubjectPermissions(null, said.denied()));
             return new ClientOp.Connect(LeafJson.credentials(connect.json()));
         }
         return null;

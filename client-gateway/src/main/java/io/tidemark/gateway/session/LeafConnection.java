@@ -1,20 +1,23 @@
 package io.tidemark.gateway.session;
 
-import io.tidemark.gateway.access.SubjectRules;
+import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.json.LeafJson;
-import io.tidemark.gateway.subject.InternalService;
-import io.tidemark.gateway.subject.Leaf;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.gateway.subject.MessageTrace;
+import io.tidemark.gateway.json.protocol.LeafJson;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.SessionOutput;
 import io.tidemark.gateway.subject.Publisher;
 import io.tidemark.gateway.subject.RouteCache;
-import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.MessageTrace;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.wire.ClientOp;
-import io.tidemark.gateway.wire.LeafGreeting;
-import io.tidemark.gateway.wire.LeafGreeting.Bound;
-import io.tidemark.gateway.wire.LeafGreeting.Subjects;
+import io.tidemark.gateway.wire.LeafHello;
+import io.tidemark.gateway.wire.LeafHello.Bound;
+import io.tidemark.gateway.wire.LeafHello.Subjects;
 import io.tidemark.gateway.wire.NatsEncoder;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.HashMap;
@@ -37,12 +40,12 @@ final class LeafConnection implements Leaf, Publisher {
     private static final String ACKS = "$JS.ACK.";
     private static final String ALL_ACKS = ACKS + ">";
     private static final String LOOPS = "$LDS.";
-    private static final String CROSSING_REPLIES = "_R_.";
+    private static final String SUBJECT_IMPORT_REPLIES = "_R_.";
 
     private final LeafSession session;
-    private final KnownClient client;
-    private final Publishing publishing;
-    private final Speaker speaker;
+    private final ClientState client;
+    private final SessionPublisher publishing;
+    private final ProtocolWriter writer;
     private final SessionOutput output;
     private final GatewayLoop loop;
     private final SessionSetup setup;
@@ -52,25 +55,25 @@ final class LeafConnection implements Leaf, Publisher {
     /** The trace of the message that is being published. */
     private @Nullable MessageTrace trace;
 
-    private volatile @Nullable LeafGreeting greeting;
+    private volatile @Nullable LeafHello hello;
     private volatile String origin = "";
     /** What the other side wants to get, whatever it listens to. */
-    private volatile SubjectRules wanted = SubjectRules.ALL;
+    private volatile SubjectPermissions wanted = SubjectPermissions.ALL;
 
-    private volatile @Nullable InterestFeed feed;
+    private volatile @Nullable LeafInterestSender feed;
 
     LeafConnection(
             LeafSession session,
-            KnownClient client,
-            Publishing publishing,
-            Speaker speaker,
+            ClientState client,
+            SessionPublisher publishing,
+            ProtocolWriter writer,
             SessionOutput output,
             GatewayLoop loop,
             SessionSetup setup) {
         this.session = session;
         this.client = client;
         this.publishing = publishing;
-        this.speaker = speaker;
+        this.writer = writer;
         this.output = output;
         this.loop = loop;
         this.setup = setup;
@@ -78,7 +81,7 @@ final class LeafConnection implements Leaf, Publisher {
 
     /** The other server's name; empty before it is known. Any thread. */
     String server() {
-        LeafGreeting said = greeting;
+        LeafHello said = hello;
         return said == null ? "" : said.server();
     }
 
@@ -91,8 +94,8 @@ final class LeafConnection implements Leaf, Publisher {
 
     /** True where both are of one server for one of its accounts. Any thread. */
     boolean isSameAs(LeafConnection other) {
-        LeafGreeting one = greeting;
-        LeafGreeting two = other.greeting;
+        LeafHello one = hello;
+        LeafHello two = other.hello;
         return one != null
                 && two != null
                 && !one.server().isEmpty()
@@ -113,35 +116,36 @@ final class LeafConnection implements Leaf, Publisher {
     /** {@code info} is what is said to this connection; the account is empty before it is known. */
     void sendInfo(ServerInfo info) {
         User user = client.user();
-        Bound bound = user == null || greeting == null
+        Bound bound = user == null || hello == null
                 ? Bound.NONE
                 : new Bound(user.account(), subjects(user.subscribe()), subjects(user.publish()));
         String here = info.listening().host() + ":" + info.listening().port();
-        speaker.say(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
+        writer.say(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
     }
 
-    private static Subjects subjects(SubjectRules rules) {
+    private static Subjects subjects(SubjectPermissions rules) {
         List<String> allowed = rules.allow();
         return new Subjects(allowed == null ? List.of() : allowed, rules.deny());
     }
 
     /** The other server has sent its CONNECT or first INFO. {@code deliverable} are the subjects that it accepts. */
-    void identified(LeafGreeting said, String itsOrigin, SubjectRules deliverable) {
-        greeting = said;
+    void identified(LeafHello said, String itsOrigin, SubjectPermissions deliverable) {
+        hello = said;
         origin = itsOrigin;
         wanted = deliverable;
     }
 
     boolean isIdentified() {
-        return greeting != null;
+        return hello != null;
     }
 
     /** The account is known: starts to exchange interest. */
     void establish() {
         String account = client.account();
         LOG.info("{} - Leafnode connection created for account: {}", session, account);
-        speaker.say(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
-        feed = new InterestFeed(setup.router().interestOf(account, origin()), this::mayHearOf, speaker, output, loop);
+        writer.say(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
+        feed = new LeafInterestSender(
+                setup.router().interestOf(account, origin()), this::mayHearOf, writer, output, loop);
     }
 
     boolean isEstablished() {
@@ -179,15 +183,15 @@ final class LeafConnection implements Leaf, Publisher {
         if (subject.equals(setup.sessions().loopSubject(account))) {
             session.onLastingError();
             session.fail(
-                    "Loop detected for leafnode account=" + Speaker.quoted(account)
+                    "Loop detected for leafnode account=" + ProtocolWriter.quoted(account)
                             + ". Delaying attempt to reconnect for 30s",
                     CloseReason.PROTOCOL_VIOLATION);
         } else if (interest.count() > 0 && !mayListen(subject)) {
             session.onPermissionViolation(
-                    "Permissions Violation for Subscription to " + Speaker.quoted(subject),
-                    "Subscription Violation on " + Speaker.quoted(subject));
+                    "Permissions Violation for Subscription to " + ProtocolWriter.quoted(subject),
+                    "Subscription Violation on " + ProtocolWriter.quoted(subject));
         } else if (interest.count() > 0 && !client.maySubscribeMore(theirs.size())) {
-            speaker.error("maximum subscriptions exceeded");
+            writer.error("maximum subscriptions exceeded");
         } else {
             List<String> kind = List.of(subject, interest.queue());
             synchronized (theirs) {
@@ -215,7 +219,7 @@ final class LeafConnection implements Leaf, Publisher {
         ClientOp.Publish message = routed.message();
         session.stats().in(message.headers().size() + message.payload().size());
         String subject = message.subject();
-        if (!subject.startsWith(CROSSING_REPLIES) && !subject.startsWith(ACKS) && !client.mayPublish(subject)) {
+        if (!subject.startsWith(SUBJECT_IMPORT_REPLIES) && !subject.startsWith(ACKS) && !client.mayPublish(subject)) {
             refusePublish(subject);
             return;
         }
@@ -241,8 +245,8 @@ final class LeafConnection implements Leaf, Publisher {
 
     private void refusePublish(String subject) {
         session.onPermissionViolation(
-                "Permissions Violation for Publish to " + Speaker.quoted(subject),
-                "Publish Violation on " + Speaker.quoted(subject));
+                "Permissions Violation for Publish to " + ProtocolWriter.quoted(subject),
+                "Publish Violation on " + ProtocolWriter.quoted(subject));
     }
 
     /** Any thread. */
@@ -255,20 +259,20 @@ final class LeafConnection implements Leaf, Publisher {
         if (!output.count(session.stats(), message.size())) {
             return false;
         }
-        InterestFeed present = feed;
+        LeafInterestSender present = feed;
         if (present != null) {
             present.catchUp();
         }
         boolean showsAnother = !message.subject().equals(to) && !message.reply().isEmpty();
         String reply = showsAnother ? message.reply() + "@" + message.subject() : message.reply();
-        speaker.say(out -> NatsEncoder.leafMessage(out, to, reply, queues, message.headers(), message.payload()));
+        writer.say(out -> NatsEncoder.leafMessage(out, to, reply, queues, message.headers(), message.payload()));
         client.replies().delivered(message.reply());
         return true;
     }
 
     @Override
     public MessageTrace.Connection connection() {
-        LeafGreeting from = greeting;
+        LeafHello from = hello;
         return new MessageTrace.Connection(MessageTrace.Kind.LEAF, session.id(), from == null ? "" : from.server());
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.gateway.session;
 
-import io.tidemark.gateway.access.HubLogin;
-import io.tidemark.gateway.door.HubTls;
+import io.tidemark.gateway.access.key.HubCredentials;
+import io.tidemark.gateway.listener.HubTls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record LeafRemote(
         List<Hub> hubs,
         String account,
-        HubLogin login,
+        HubCredentials login,
         @Nullable HubTls tls,
         List<String> denyImports,
         List<String> denyExports) {

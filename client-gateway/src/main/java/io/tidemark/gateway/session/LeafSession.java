@@ -1,6 +1,8 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
@@ -20,9 +22,9 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
 
     final LeafConnection leaf;
 
-    LeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
-        super(channel, loop, setup, doorway);
-        leaf = new LeafConnection(this, client, publishing, speaker, output, loop, setup);
+    LeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
+        super(channel, loop, setup, boundListener);
+        leaf = new LeafConnection(this, client, publishing, writer, output, loop, setup);
     }
 
     /** Handles the other server's CONNECT. Returns the CONNECT to authenticate as a client's, or null. */

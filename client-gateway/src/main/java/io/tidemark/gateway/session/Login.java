@@ -1,9 +1,12 @@
 package io.tidemark.gateway.session;
 
+import io.tidemark.gateway.access.AuthResult;
 import io.tidemark.gateway.access.Refusal;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.access.Verdict;
-import io.tidemark.gateway.json.ConnectJson;
+import io.tidemark.gateway.json.protocol.ConnectJson;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.ProtocolTrace;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.gateway.wire.ConnectOptions.Credentials;
@@ -21,15 +24,15 @@ final class Login {
 
     private final Session session;
     private final Admission admission;
-    private final KnownClient client;
+    private final ClientState client;
     private final GatewayLoop loop;
     private final SessionSetup setup;
     private boolean isIn;
-    private boolean isJudged;
+    private boolean isAuthenticating;
     private boolean isCounted;
     private String calloutJwt = "";
 
-    Login(Session session, Admission admission, KnownClient client, GatewayLoop loop, SessionSetup setup) {
+    Login(Session session, Admission admission, ClientState client, GatewayLoop loop, SessionSetup setup) {
         this.session = session;
         this.admission = admission;
         this.client = client;
@@ -43,8 +46,8 @@ final class Login {
     }
 
     /** True while somebody looks at its credentials: what it says next has to wait. */
-    boolean isJudged() {
-        return isJudged;
+    boolean isAuthenticating() {
+        return isAuthenticating;
     }
 
     /** Lets it in without a word where that is allowed; else it has some time to say who it is. */
@@ -62,7 +65,7 @@ final class Login {
     /** The connection is gone: no verdict is waited for any more. */
     void stop() {
         admission.stop();
-        isJudged = false;
+        isAuthenticating = false;
     }
 
     void connect(ClientOp.Connect connect) {
@@ -77,50 +80,51 @@ final class Login {
             refuse(Refusal.VIOLATION);
             return;
         }
-        await(wanted, admission.judge(wanted));
+        await(wanted, admission.authenticate(wanted));
     }
 
-    private void await(ConnectOptions wanted, CompletableFuture<Verdict> judgement) {
-        CompletableFuture<Verdict> verdict = judgement.thenCompose(this::whenCounted);
-        if (verdict.isDone()) {
-            decide(wanted, verdict.join());
+    private void await(ConnectOptions wanted, CompletableFuture<AuthResult> authentication) {
+        CompletableFuture<AuthResult> authResult = authentication.thenCompose(this::whenCounted);
+        if (authResult.isDone()) {
+            decide(wanted, authResult.join());
         } else {
-            isJudged = true;
+            isAuthenticating = true;
             session.gate().hold();
-            verdict.whenCompleteAsync((known, failure) -> decideLater(wanted, known, failure), loop.eventLoop());
+            authResult.whenCompleteAsync((known, failure) -> decideLater(wanted, known, failure), loop.eventLoop());
         }
     }
 
-    private CompletableFuture<Verdict> whenCounted(Verdict verdict) {
-        return verdict instanceof Verdict.Admitted admitted
-                ? client.countSettled(admitted.user()).thenApply(settled -> verdict)
-                : CompletableFuture.completedFuture(verdict);
+    private CompletableFuture<AuthResult> whenCounted(AuthResult authResult) {
+        return authResult instanceof AuthResult.Admitted admitted
+                ? client.countSettled(admitted.user()).thenApply(settled -> authResult)
+                : CompletableFuture.completedFuture(authResult);
     }
 
-    private void decideLater(ConnectOptions wanted, @Nullable Verdict verdict, @Nullable Throwable failure) {
+    private void decideLater(ConnectOptions wanted, @Nullable AuthResult authResult, @Nullable Throwable failure) {
         if (!session.isClosed()) {
-            isJudged = false;
+            isAuthenticating = false;
             if (admission.isOutdated()) {
                 await(
                         wanted,
-                        admission.judgeAgain(
-                                wanted, verdict instanceof Verdict.Admitted admitted ? admitted.calloutJwt() : ""));
-            } else if (verdict == null) {
-                LOG.error("{} - credentials can't be judged", session, failure);
+                        admission.reauthenticate(
+                                wanted,
+                                authResult instanceof AuthResult.Admitted admitted ? admitted.calloutJwt() : ""));
+            } else if (authResult == null) {
+                LOG.error("{} - authentication failed with an exception", session, failure);
                 refuse(Refusal.VIOLATION);
             } else {
-                decide(wanted, verdict);
+                decide(wanted, authResult);
             }
         }
         session.decodeUnread();
         session.gate().open();
     }
 
-    private void decide(ConnectOptions wanted, Verdict verdict) {
-        if (verdict instanceof Verdict.Refused refused) {
+    private void decide(ConnectOptions wanted, AuthResult authResult) {
+        if (authResult instanceof AuthResult.Refused refused) {
             // A client that was never let in isn't told why.
             refuse(isIn ? refused.why() : Refusal.VIOLATION);
-        } else if (verdict instanceof Verdict.Admitted admitted) {
+        } else if (authResult instanceof AuthResult.Admitted admitted) {
             calloutJwt = admitted.calloutJwt();
             admit(wanted, admitted.user());
         }
@@ -184,22 +188,22 @@ final class Login {
     }
 
     /** Other settings hold: looks whether the client may stay, and what it may do. */
-    void judgeAgain() {
-        if (!session.isClosed() && client.user() != null && !isJudged) {
-            admission.judgeAgain(client.options(), calloutJwt).whenCompleteAsync(this::keep, loop.eventLoop());
+    void reauthenticate() {
+        if (!session.isClosed() && client.user() != null && !isAuthenticating) {
+            admission.reauthenticate(client.options(), calloutJwt).whenCompleteAsync(this::keep, loop.eventLoop());
         }
     }
 
-    private void keep(@Nullable Verdict verdict, @Nullable Throwable failure) {
+    private void keep(@Nullable AuthResult authResult, @Nullable Throwable failure) {
         User before = client.user();
-        if (session.isClosed() || isJudged || before == null || failure instanceof CancellationException) {
+        if (session.isClosed() || isAuthenticating || before == null || failure instanceof CancellationException) {
             return;
         }
         if (failure != null) {
-            LOG.warn("{} - stays as it is: its credentials can't be judged again: {}", session, failure.toString());
+            LOG.warn("{} - keeps its permissions: its reauthentication failed: {}", session, failure.toString());
             actAs(before);
-        } else if (!(verdict instanceof Verdict.Admitted admitted)) {
-            refuse(verdict instanceof Verdict.Refused refused ? refused.why() : Refusal.VIOLATION);
+        } else if (!(authResult instanceof AuthResult.Admitted admitted)) {
+            refuse(authResult instanceof AuthResult.Refused refused ? refused.why() : Refusal.VIOLATION);
         } else if (admitted.user().account().equals(before.account())) {
             long maxPayload = client.maxPayload();
             calloutJwt = admitted.calloutJwt();

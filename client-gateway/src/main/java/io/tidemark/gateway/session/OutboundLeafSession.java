@@ -2,21 +2,28 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.tidemark.gateway.access.SubjectRules;
+import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.door.Door;
-import io.tidemark.gateway.json.LeafJson;
-import io.tidemark.gateway.subject.Leaf;
+import io.tidemark.gateway.json.protocol.LeafJson;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.wire.ClientOp;
-import io.tidemark.gateway.wire.LeafGreeting;
+import io.tidemark.gateway.wire.LeafHello;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that this node has opened to a hub, for an entry of {@code leafnodes.remotes}. */
 final class OutboundLeafSession extends LeafSession {
-    private final HubVisit handshake;
+    private final LeafHandshake handshake;
 
-    OutboundLeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway, HubVisit handshake) {
-        super(channel, loop, setup, doorway);
+    OutboundLeafSession(
+            Channel channel,
+            GatewayLoop loop,
+            SessionSetup setup,
+            BoundListener boundListener,
+            LeafHandshake handshake) {
+        super(channel, loop, setup, boundListener);
         this.handshake = handshake;
     }
 
@@ -28,13 +35,13 @@ final class OutboundLeafSession extends LeafSession {
     }
 
     @Override
-    boolean cameThrough(Door door) {
+    boolean cameThrough(ListenerConfig listener) {
         return false;
     }
 
     /** The hub has shown no credentials, so there are none to check again. */
     @Override
-    void settingsChanged(boolean judges) {
+    void settingsChanged(boolean reauthenticates) {
         super.settingsChanged(false);
     }
 
@@ -49,7 +56,7 @@ final class OutboundLeafSession extends LeafSession {
     /** The hub's first INFO identifies it. A later one has this node's permissions. */
     @Override
     void onInfo(ClientOp.Info info) {
-        LeafGreeting said = LeafJson.read(info.json()).orElse(null);
+        LeafHello said = LeafJson.read(info.json()).orElse(null);
         if (said == null || !leaf.isIdentified() && !said.isOfLeafs()) {
             fail("attempted to connect to wrong port", CloseReason.WRONG_PORT);
             return;
@@ -61,9 +68,11 @@ final class OutboundLeafSession extends LeafSession {
                 return;
             }
             leaf.identified(
-                    said, Leaf.HUB + (said.cluster().isEmpty() ? said.server() : said.cluster()), SubjectRules.ALL);
+                    said,
+                    Leaf.HUB + (said.cluster().isEmpty() ? said.server() : said.cluster()),
+                    SubjectPermissions.ALL);
         }
-        User user = handshake.heard(said, setup.sessions().info(), channel, speaker);
+        User user = handshake.heard(said, setup.sessions().info(), channel, writer);
         if (user != null && !leaf.isEstablished()) {
             client.actAs(user);
             userKnown();

@@ -7,22 +7,30 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.session.SessionOutput.Fill;
-import io.tidemark.gateway.session.SessionOutput.News;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.info.SessionInfo;
+import io.tidemark.gateway.session.info.SessionStats;
+import io.tidemark.gateway.session.limit.ResponsePermissions;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.ProtocolTrace;
+import io.tidemark.gateway.session.loop.ReadGate;
+import io.tidemark.gateway.session.loop.SessionOutput;
+import io.tidemark.gateway.session.loop.SessionOutput.Fill;
+import io.tidemark.gateway.session.loop.SessionOutput.News;
+import io.tidemark.gateway.subject.Backpressure;
 import io.tidemark.gateway.subject.Burst;
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.gateway.subject.MessageTrace;
-import io.tidemark.gateway.subject.Receiver;
-import io.tidemark.gateway.subject.Subscription;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.MessageTrace;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.NatsDecoder;
 import io.tidemark.gateway.wire.ProtocolError;
 import io.tidemark.gateway.wire.ServerInfo;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,13 +61,13 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     final SessionOutput output;
     final PingTimer pings;
     private final Admission admission;
-    final KnownClient client;
+    final ClientState client;
     private final SessionDescription description;
     private final ProtocolTrace trace = new ProtocolTrace(this);
-    final Speaker speaker;
+    final ProtocolWriter writer;
     private final ReadGate gate;
     private final SessionSubscriptions subscriptions;
-    final Publishing publishing;
+    final SessionPublisher publishing;
     final Login login;
 
     private final SessionStats stats = new SessionStats();
@@ -76,14 +84,14 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private final Deque<ByteBuffer> unread = new ArrayDeque<>(1);
     private final Runnable decodeUnread = this::decodeUnread;
 
-    Session(Channel channel, GatewayLoop loop, SessionSetup setup, Doorway doorway) {
+    Session(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
         this.id = setup.sessions().nextId();
         this.channel = channel;
         this.loop = loop;
         this.setup = setup;
         output = new SessionOutput(
                 channel, loop, setup.limits(), setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
-        admission = new Admission(id, channel, loop.eventLoop(), setup, doorway);
+        admission = new Admission(id, channel, loop.eventLoop(), setup, boundListener);
         decoder = admission.isOfLeafs()
                 ? NatsDecoder.ofLeafs(
                         Math.max(LEAF_CONTROL_LINE, setup.limits().maxControlLine()),
@@ -91,13 +99,12 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
                 : new NatsDecoder(
                         setup.limits().maxControlLine(), setup.limits().maxPayload());
         unfinished = setup.memory().inputs().meter();
-        client = new KnownClient(setup, loop, admission.isOfLeafs());
-        speaker = new Speaker(output, this::react, client, trace, this);
-        pings = new PingTimer(
-                loop.eventLoop(), setup, speaker::ping, () -> fail("Stale Connection", CloseReason.STALE));
+        client = new ClientState(setup, loop, admission.isOfLeafs());
+        writer = new ProtocolWriter(output, this::react, client, trace, this);
+        pings = new PingTimer(loop.eventLoop(), setup, writer::ping, () -> fail("Stale Connection", CloseReason.STALE));
         gate = new ReadGate(channel, loop, stats);
-        subscriptions = new SessionSubscriptions(this, client, speaker, setup, loop, output);
-        publishing = new Publishing(id, this, client, speaker, gate, loop, setup.router());
+        subscriptions = new SessionSubscriptions(this, client, writer, setup, loop, output);
+        publishing = new SessionPublisher(id, this, client, writer, gate, loop, setup.router());
         login = new Login(this, admission, client, loop, setup);
         description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
     }
@@ -116,8 +123,8 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return channel;
     }
 
-    boolean cameThrough(Door door) {
-        return admission.type() == door.type();
+    boolean cameThrough(ListenerConfig listener) {
+        return admission.type() == listener.type();
     }
 
     SessionStats stats() {
@@ -176,13 +183,13 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
     /** Says why and closes. */
     void fail(String text, CloseReason reason) {
-        speaker.error(text);
+        writer.error(text);
         close(reason);
     }
 
     /** The same, where the log says it in other words. */
     void fail(String text, String logged, CloseReason reason) {
-        speaker.error(text, logged);
+        writer.error(text, logged);
         close(reason);
     }
 
@@ -266,7 +273,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         stats.lastActivityMillis = setup.wallMillis().getAsLong();
-        trace.look();
+        trace.tick();
         pings.active();
         if (closed != null) {
             ReferenceCountUtil.release(message);
@@ -274,7 +281,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         }
         unread.addLast(bytes((ByteBuf) message));
         Burst.of(decodeUnread);
-        gate.heedCongestion();
+        gate.heedBackpressure();
     }
 
     private static ByteBuffer bytes(ByteBuf read) {
@@ -287,7 +294,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     void decodeUnread() {
         decoding = true;
         try {
-            while (!login.isJudged() && !unread.isEmpty()) {
+            while (!login.isAuthenticating() && !unread.isEmpty()) {
                 ByteBuffer in = unread.getFirst();
                 ClientOp op = closed == null ? decoder.decode(in) : null;
                 if (op != null) {
@@ -352,7 +359,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
     private void malformed(ProtocolError error) {
         if (!error.text().isEmpty()) {
-            speaker.error(error.text());
+            writer.error(error.text());
         } else {
             LOG.error("{} - {}", this, error.reason());
         }
@@ -364,7 +371,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
      * before that one was.
      */
     private void ping() {
-        speaker.pong();
+        writer.pong();
         if (login.isIn() && !toldConnectInfo && client.options().protocol() >= 1) {
             toldConnectInfo = true;
             sendInfo(true);
@@ -397,15 +404,15 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     void admitted() {
         pings.loggedIn();
         decoder.headersAllowed(client.options().delivery().headers());
-        speaker.ok();
+        writer.ok();
     }
 
     /** Other settings hold; {@code judges}: the client may not stay by them, or may do something else. Any thread. */
-    void settingsChanged(boolean judges) {
+    void settingsChanged(boolean reauthenticates) {
         loop.execute(() -> {
             decoder.maxControlLine(setup.limits().maxControlLine());
-            if (judges) {
-                login.judgeAgain();
+            if (reauthenticates) {
+                login.reauthenticate();
             } else if (client.user() != null) {
                 decoder.maxPayload(client.maxPayload());
             }
@@ -508,7 +515,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     @Override
     public void take(Subscription subscription, MessageRun run) {
         if (trace.isOn()
-                || client.replies() != Replies.NONE
+                || client.replies() != ResponsePermissions.NONE
                 || !client.options().delivery().headers()) {
             return;
         }
@@ -537,7 +544,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private void react(Fill fill) {
         switch (fill) {
             case FINE -> {}
-            case NEARLY_FULL -> Congestion.slow();
+            case NEARLY_FULL -> Backpressure.slow();
             case OVERFLOWN -> close(CloseReason.SLOW_CONSUMER_PENDING);
         }
     }

@@ -2,7 +2,14 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.tidemark.gateway.door.Door;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.info.ClosedSubscriptions;
+import io.tidemark.gateway.session.info.OpenSubscriptions;
+import io.tidemark.gateway.session.info.SessionInfo;
+import io.tidemark.gateway.session.info.SessionStats;
+import io.tidemark.gateway.session.loop.ProtocolTrace;
+import io.tidemark.gateway.session.loop.SessionOutput;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 import java.net.InetSocketAddress;
 import java.util.stream.Collectors;
@@ -15,7 +22,7 @@ final class SessionDescription {
     private final long id;
     private final Channel channel;
     private final Admission admission;
-    private final KnownClient client;
+    private final ClientState client;
     private final SessionStats stats;
     private final SessionOutput output;
     private final SessionSubscriptions subscriptions;
@@ -26,7 +33,7 @@ final class SessionDescription {
             long id,
             Channel channel,
             Admission admission,
-            KnownClient client,
+            ClientState client,
             SessionStats stats,
             SessionOutput output,
             SessionSubscriptions subscriptions,
@@ -99,6 +106,6 @@ final class SessionDescription {
     }
 
     String address() {
-        return Door.addressOf(channel);
+        return ListenerConfig.addressOf(channel);
     }
 }

@@ -2,6 +2,9 @@ package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.Authenticator;
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.session.limit.SessionLimits;
+import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.subject.SubjectRouter;
 import java.util.function.LongSupplier;
 

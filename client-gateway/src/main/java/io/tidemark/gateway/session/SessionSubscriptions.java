@@ -1,11 +1,12 @@
 package io.tidemark.gateway.session;
 
-import io.tidemark.gateway.access.SubjectRules;
-import io.tidemark.gateway.subject.Receiver;
-import io.tidemark.gateway.subject.StandIn;
-import io.tidemark.gateway.subject.Subscription;
+import io.tidemark.gateway.access.SubjectPermissions;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.subject.ReplyForwarder;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.gateway.wire.ClientOp;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ final class SessionSubscriptions {
 
     private final Map<String, Subscription> bySid = new ConcurrentHashMap<>(2);
     private final Receiver receiver;
-    private final KnownClient client;
-    private final Speaker speaker;
+    private final ClientState client;
+    private final ProtocolWriter writer;
     private final SessionSetup setup;
     private final GatewayLoop loop;
     /** Guards how many messages a subscription has got, and whether it is over. */
@@ -25,14 +26,14 @@ final class SessionSubscriptions {
 
     SessionSubscriptions(
             Receiver receiver,
-            KnownClient client,
-            Speaker speaker,
+            ClientState client,
+            ProtocolWriter writer,
             SessionSetup setup,
             GatewayLoop loop,
             Object deliveries) {
         this.receiver = receiver;
         this.client = client;
-        this.speaker = speaker;
+        this.writer = writer;
         this.setup = setup;
         this.loop = loop;
         this.deliveries = deliveries;
@@ -46,24 +47,25 @@ final class SessionSubscriptions {
     void subscribe(ClientOp.Subscribe wanted) {
         String subject = wanted.subject();
         String queue = wanted.queue();
-        SubjectRules rules = client.subscribing();
-        if (queue.equals(StandIn.QUEUE) || !rules.permitsSubscription(subject, queue)) {
-            speaker.error(
+        SubjectPermissions rules = client.subscribing();
+        if (queue.equals(ReplyForwarder.QUEUE) || !rules.permitsSubscription(subject, queue)) {
+            writer.error(
                     violation(subject, queue),
-                    "Subscription Violation - Subject " + Speaker.quoted(subject)
-                            + (queue.isEmpty() ? "" : ", Queue: " + Speaker.quoted(queue)) + ", SID " + wanted.sid());
+                    "Subscription Violation - Subject " + ProtocolWriter.quoted(subject)
+                            + (queue.isEmpty() ? "" : ", Queue: " + ProtocolWriter.quoted(queue)) + ", SID "
+                            + wanted.sid());
             return;
         }
         int maxTokens = setup.limits().maxSubjectTokens();
         if (maxTokens > 0 && subject.chars().filter(c -> c == '.').count() >= maxTokens) {
-            speaker.error(
+            writer.error(
                     violation(subject, "") + ", too many tokens",
-                    "Subscription Violation Too Many Tokens - Subject " + Speaker.quoted(subject) + ", SID "
+                    "Subscription Violation Too Many Tokens - Subject " + ProtocolWriter.quoted(subject) + ", SID "
                             + wanted.sid());
             return;
         }
         if (!client.maySubscribeMore(bySid.size())) {
-            speaker.error("maximum subscriptions exceeded");
+            writer.error("maximum subscriptions exceeded");
             return;
         }
         Subscription former = bySid.get(wanted.sid());
@@ -73,7 +75,7 @@ final class SessionSubscriptions {
         }
         if (former == null) {
             if (!Subject.isValid(subject)) {
-                speaker.error("Invalid Subject");
+                writer.error("Invalid Subject");
                 return;
             }
             boolean filtered = rules.mustFilter(subject, queue);
@@ -82,12 +84,12 @@ final class SessionSubscriptions {
 
             setup.router().subscribe(client.routes().account(), subscription);
         }
-        speaker.ok();
+        writer.ok();
     }
 
     private static String violation(String subject, String queue) {
-        return "Permissions Violation for Subscription to " + Speaker.quoted(subject)
-                + (queue.isEmpty() ? "" : " using queue " + Speaker.quoted(queue));
+        return "Permissions Violation for Subscription to " + ProtocolWriter.quoted(subject)
+                + (queue.isEmpty() ? "" : " using queue " + ProtocolWriter.quoted(queue));
     }
 
     void unsubscribe(ClientOp.Unsubscribe wanted) {
@@ -101,7 +103,7 @@ final class SessionSubscriptions {
                 forget(subscription);
             }
         }
-        speaker.ok();
+        writer.ok();
     }
 
     /** Takes a subscription that is over out of the account's interest. */
@@ -121,7 +123,7 @@ final class SessionSubscriptions {
 
     /** Other permissions hold: ends what isn't allowed any more. */
     void checkAll() {
-        SubjectRules rules = client.subscribing();
+        SubjectPermissions rules = client.subscribing();
         for (Subscription subscription : List.copyOf(bySid.values())) {
             String queue = subscription.queue();
             if (rules.permitsSubscription(subscription.subject(), queue)) {
@@ -129,8 +131,8 @@ final class SessionSubscriptions {
             } else {
                 end(subscription);
                 forget(subscription);
-                speaker.error(violation(subscription.subject(), queue) + " (sid "
-                        + Speaker.quoted(subscription.sidText()) + ")");
+                writer.error(violation(subscription.subject(), queue) + " (sid "
+                        + ProtocolWriter.quoted(subscription.sidText()) + ")");
             }
         }
     }

@@ -1,6 +1,11 @@
 package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.info.LeafInfo;
+import io.tidemark.gateway.session.info.SessionInfo;
+import io.tidemark.gateway.session.info.SessionStats;
+import io.tidemark.gateway.session.limit.AccountConnections;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -1,7 +1,9 @@
 package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.subject.InterestView.Watch;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.gateway.subject.interest.Interest;
+import io.tidemark.gateway.subject.interest.SubjectTree;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -85,7 +85,7 @@ public final class Burst {
                 waking.run();
             } catch (RuntimeException e) {
                 // One carrier that is closed must not keep the others asleep.
-                LOG.warn("a carrier of messages can't be woken", e);
+                LOG.warn("can't wake a connection to flush its messages", e);
             }
         }
     }

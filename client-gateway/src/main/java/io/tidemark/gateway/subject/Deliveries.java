@@ -1,7 +1,17 @@
 package io.tidemark.gateway.subject;
 
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Match.QueueGroup;
+import io.tidemark.gateway.subject.interest.Interest;
+import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.LeafInterest;
+import io.tidemark.gateway.subject.interest.Links;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Match;
+import io.tidemark.gateway.subject.interest.Match.QueueGroup;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.MessageTrace;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
+import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -80,7 +90,7 @@ final class Deliveries {
         // By the node's name, or the leaf.
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
-            if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(StandIn.QUEUE))) {
+            if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(ReplyForwarder.QUEUE))) {
                 Interest taker = deliverToOne(asked, match, queue, List.of());
                 delivered |= taker instanceof Subscription;
                 if (taker instanceof RemoteInterest remote) {
@@ -200,7 +210,7 @@ final class Deliveries {
             }
         }
         if (delivery.plain()) {
-            QueueGroup standIns = match.plain.length == 0 ? match.queue(StandIn.QUEUE) : null;
+            QueueGroup standIns = match.plain.length == 0 ? match.queue(ReplyForwarder.QUEUE) : null;
             if (standIns != null && standIns.here != null) {
                 // The subscriber has left since the other node sent the message.
                 offer(asked, standIns.here, List.of());

@@ -1,6 +1,16 @@
 package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.subject.interest.Interest;
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.LeafInterest;
+import io.tidemark.gateway.subject.interest.Links;
+import io.tidemark.gateway.subject.interest.LocalInterest;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
+import io.tidemark.gateway.subject.interest.RemoteStreams;
+import io.tidemark.gateway.subject.interest.ServiceInterest;
+import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +47,8 @@ final class InterestTable {
     private record Service(String subject, InternalService service) {}
 
     /** From here on other nodes hear of every change. */
-    void links(Links ways) {
-        links = ways;
+    void links(Links imports) {
+        links = imports;
     }
 
     Links links() {

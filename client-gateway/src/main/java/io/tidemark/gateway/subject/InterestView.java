@@ -1,5 +1,9 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.subject.interest.Interest;
+import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.LeafInterest;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
 import java.util.function.BiConsumer;
 
 /**

@@ -1,5 +1,8 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.function.Consumer;
 
 /**

@@ -1,5 +1,10 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.MessageTrace;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +20,7 @@ public interface Publisher {
         return null;
     }
 
-    /** The {@link Leaf#origin} that the message came from; empty for a client's or the server's own. */
+    /** The {@code Leaf#origin} that the message came from; empty for a client's or the server's own. */
     default String leaf() {
         return "";
     }

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.subject.interest.Match;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +20,9 @@ public final class RouteCache {
     private String lastSubject = "";
     private @Nullable Match last;
     /** Most clients subscribe once to {@code _INBOX.ID.*}. */
-    private final Siblings inboxes = new Siblings("_INBOX.", 2);
+    private final PrefixMatchCache inboxes = new PrefixMatchCache("_INBOX.", 2);
     /** {@code $JS.ACK.stream.consumer.…}. */
-    private final Siblings acks = new Siblings("$JS.ACK.", 4);
+    private final PrefixMatchCache acks = new PrefixMatchCache("$JS.ACK.", 4);
 
     RouteCache(AccountSubjects account) {
         this.account = account;
@@ -59,7 +60,7 @@ public final class RouteCache {
         return match;
     }
 
-    private Match findAmong(Siblings siblings, SubjectRouter router, String subject) {
+    private Match findAmong(PrefixMatchCache siblings, SubjectRouter router, String subject) {
         Match match = siblings.find(subject);
         if (match == null) {
             match = router.match(account, subject);

@@ -1,9 +1,11 @@
 package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.subject.InterestView.Watch;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Streams;
+import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.gateway.subject.interest.SubjectTree;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Streams;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

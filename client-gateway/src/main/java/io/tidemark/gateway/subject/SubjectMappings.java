@@ -1,6 +1,7 @@
 package io.tidemark.gateway.subject;
 
-import io.tidemark.stream.model.SubjectMapper;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.stream.model.subject.SubjectMapper;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 
@@ -27,7 +28,7 @@ public final class SubjectMappings {
     public record Destination(String subject, SubjectMapper mapper, int weight) {
         /** Throws {@link IllegalArgumentException} where the subject can't be made from the source. */
         public static Destination of(String source, String subject, int weight) {
-            return new Destination(subject, Crossing.mapper(source, subject), weight);
+            return new Destination(subject, SubjectImport.mapper(source, subject), weight);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.subject.interest.Match;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
+import io.tidemark.stream.port.Outbox;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,23 @@ package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.AccountWays.Way;
+import io.tidemark.gateway.subject.AccountImports.Way;
 import io.tidemark.gateway.subject.Deliveries.Asked;
-import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.subject.interest.InternalService;
+import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.Links;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.LocalInterest;
+import io.tidemark.gateway.subject.interest.Match;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.MessageTrace;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,20 +41,20 @@ public final class SubjectRouter {
 
     private final InterestTable interest;
     private final StreamSubjects streams;
-    private final Losses losses = new Losses();
+    private final DroppedMessages losses = new DroppedMessages();
     private final Deliveries deliveries;
-    private final Audience audience;
+    private final PushSubscribers audience;
     private final IntUnaryOperator random;
     /** By account. What a leader or another node sends goes to one subject many times in a row. */
     private final ThreadLocal<Map<String, RouteCache>> caches = ThreadLocal.withInitial(HashMap::new);
 
-    private final CrossingReplies replies = new CrossingReplies(this, System::nanoTime);
+    private final ImportReplies replies = new ImportReplies(this, System::nanoTime);
     private final Server server = new Server();
     /** Through more accounts no service is looked for. */
-    private static final int MAX_CROSSINGS = 8;
+    private static final int MAX_IMPORTS = 8;
 
     /** By owner, which is empty for the configuration. Guarded by this. */
-    private final Map<String, AccountWays> ways = new HashMap<>();
+    private final Map<String, AccountImports> imports = new HashMap<>();
 
     private volatile Consumer<Json> description = server -> {};
     /** {@code $JS.DOMAIN.API.}; empty for none. */
@@ -64,7 +75,7 @@ public final class SubjectRouter {
         this.random = random;
         this.interest = new InterestTable(memory);
         this.deliveries = new Deliveries(this::match, interest::links, random, losses::add);
-        this.audience = new Audience(this, deliveries, random);
+        this.audience = new PushSubscribers(this, deliveries, random);
         streams.whenChanged((account, subject) -> {
             accountUsed.accept(account);
             interest.links().streamsChanged(ofStreams(account, subject));
@@ -72,8 +83,8 @@ public final class SubjectRouter {
     }
 
     /** From here on other nodes are reached. They hear of every change from then on. */
-    public void links(Links ways) {
-        interest.links(ways);
+    public void links(Links imports) {
+        interest.links(imports);
     }
 
     /** From here on what the server itself sends reaches streams: {@code way} takes an account's message for them. */
@@ -95,29 +106,29 @@ public final class SubjectRouter {
     }
 
     /** The same for the ways that the configuration names. */
-    public void ways(AccountWays changed) {
-        ways("", changed);
+    public void imports(AccountImports changed) {
+        imports("", changed);
     }
 
     /**
      * From here on these are the ways between accounts and the names of subjects that belong to {@code owner}; others that it
      * had are gone. What stays is never away meanwhile: messages are on their way.
      */
-    public synchronized void ways(String owner, AccountWays changed) {
-        AccountWays former = Objects.requireNonNullElse(ways.put(owner, changed), AccountWays.NONE);
-        Set<Way> before = new HashSet<>(former.crossings());
-        Set<Way> now = new LinkedHashSet<>(changed.crossings());
+    public synchronized void imports(String owner, AccountImports changed) {
+        AccountImports former = Objects.requireNonNullElse(imports.put(owner, changed), AccountImports.NONE);
+        Set<Way> before = new HashSet<>(former.imports());
+        Set<Way> now = new LinkedHashSet<>(changed.imports());
         for (Way way : before) {
             if (!now.contains(way)) {
-                account(way.account()).interest().remove(way.subject(), way.crossing()::equals);
+                account(way.account()).interest().remove(way.subject(), way.subjectImport()::equals);
                 account(way.account()).changed(way.subject(), "");
             }
         }
         for (Way way : now) {
             if (!before.contains(way)) {
-                account(way.account()).interest().add(way.subject(), way.crossing());
-                if (way.crossing().answers() != null) {
-                    replies.hear(way.crossing().account());
+                account(way.account()).interest().add(way.subject(), way.subjectImport());
+                if (way.subjectImport().answers() != null) {
+                    replies.hear(way.subjectImport().account());
                 }
                 account(way.account()).changed(way.subject(), "");
             }
@@ -136,13 +147,13 @@ public final class SubjectRouter {
     /** Follows a request from account to account, as far as services are imported. */
     public Destination destination(String account, String subject) {
         Destination end = new Destination(account, subject);
-        for (int i = 0; i < MAX_CROSSINGS; i++) {
+        for (int i = 0; i < MAX_IMPORTS; i++) {
             Destination from = end;
             List<Destination> next = new ArrayList<>(1);
             account(from.account).interest().match(from.subject, interest -> {
-                if (interest instanceof Crossing crossing && crossing.answers() != null) {
+                if (interest instanceof SubjectImport subjectImport && subjectImport.answers() != null) {
                     next.add(new Destination(
-                            crossing.account(), crossing.mapper().map(from.subject, random)));
+                            subjectImport.account(), subjectImport.mapper().map(from.subject, random)));
                 }
             });
             if (next.isEmpty()) {
@@ -331,10 +342,12 @@ public final class SubjectRouter {
     private boolean process(RouteCache cache, Match match, Message message, Publisher publisher) {
         boolean taken = store(cache, match, message, publisher);
         InternalService service = match.service;
-        for (Crossing crossing : match.crossings) {
-            boolean hasCrossed = cross(cache.account(), crossing, message, publisher);
+        for (SubjectImport subjectImport : match.imports) {
+            boolean hasCrossed = cross(cache.account(), subjectImport, message, publisher);
             taken |= hasCrossed;
-            if (hasCrossed && crossing.answers() != null && message.subject().startsWith("$JS.API.")) {
+            if (hasCrossed
+                    && subjectImport.answers() != null
+                    && message.subject().startsWith("$JS.API.")) {
                 // An imported API takes the place of the account's own: the client gets one answer.
                 service = null;
             }
@@ -378,21 +391,21 @@ public final class SubjectRouter {
     }
 
     /** Brings a message into another account. Only a request, which may be answered, reaches the services there. */
-    private boolean cross(String from, Crossing crossing, Message message, Publisher publisher) {
-        String subject = crossing.mapper().map(message.subject(), random);
-        Crossing.Answers answers = crossing.answers();
+    private boolean cross(String from, SubjectImport subjectImport, Message message, Publisher publisher) {
+        String subject = subjectImport.mapper().map(message.subject(), random);
+        SubjectImport.Answers answers = subjectImport.answers();
         String reply = answers == null || message.reply().isEmpty()
                 ? message.reply()
-                : replies.open(from, crossing.account(), message.reply(), answers);
-        RouteCache cache = cacheHere(crossing.account());
+                : replies.open(from, subjectImport.account(), message.reply(), answers);
+        RouteCache cache = cacheHere(subjectImport.account());
         Match there = match(cache, subject);
         Bytes headers = answers == null ? message.headers() : withSender(from, message.headers());
         Message crossed = new Message(subject, reply, headers, message.payload());
-        boolean taken = deliveries.deliver(new Asked(crossing.account(), subject, crossed, null, null, ""), there);
+        boolean taken = deliveries.deliver(new Asked(subjectImport.account(), subject, crossed, null, null, ""), there);
         taken |= store(cache, there, crossed, publisher);
         InternalService service = there.service;
         if (service != null && answers != null) {
-            taken |= publisher.ask(service, crossing.account(), crossed);
+            taken |= publisher.ask(service, subjectImport.account(), crossed);
         }
         return taken;
     }
@@ -435,7 +448,7 @@ public final class SubjectRouter {
                 send(cache, trace.event(description));
             }
         } else if (!intoStore.test(delivery)) {
-            Congestion.slow();
+            Backpressure.slow();
         }
     }
 
@@ -462,7 +475,7 @@ public final class SubjectRouter {
         return account(account).interest().holds(subject);
     }
 
-    Audience audience() {
+    PushSubscribers audience() {
         return audience;
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.gateway.wire;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;

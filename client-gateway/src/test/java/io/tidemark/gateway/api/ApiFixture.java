@@ -1,8 +1,15 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
-import io.tidemark.gateway.json.AdvisoryJson.ClientView;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.ClientDescription;
+import io.tidemark.gateway.api.request.FreeStorage;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.api.request.JetStreamAccounts;
+import io.tidemark.gateway.api.request.ServerIdentity;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.json.api.AdvisoryJson.ClientView;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
@@ -16,18 +23,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The API on fakes: what is asked is answered before the call returns. */
-final class ApiFixture implements JetStreamAccounts {
-    static final String ACCOUNT = "$G";
-    static final long NOW_NANOS = 1_700_000_999_000_000_000L;
+public final class ApiFixture implements JetStreamAccounts {
+    public static final String ACCOUNT = "$G";
+    public static final long NOW_NANOS = 1_700_000_999_000_000_000L;
 
-    final FakeMetaClient meta = new FakeMetaClient();
-    final FakeStreamClient streams = new FakeStreamClient(meta);
-    final RecordingReplies replies = new RecordingReplies();
-    final ApiServices services;
-    final ApiRouter router;
-    final ApiLoop loop;
+    public final FakeMetaClient meta = new FakeMetaClient();
+    public final FakeStreamClient streams = new FakeStreamClient(meta);
+    public final RecordingReplies replies = new RecordingReplies();
+    public final ApiServices services;
+    public final ApiRouter router;
+    public final ApiLoop loop;
 
-    static final ClientDescription CLIENT = new ClientDescription() {
+    public static final ClientDescription CLIENT = new ClientDescription() {
         @Override
         public boolean mayPublish(String subject) {
             return true;
@@ -58,13 +65,13 @@ final class ApiFixture implements JetStreamAccounts {
                 server,
                 () -> NOW_NANOS,
                 Path.of("target"),
-                StoreRoom.UNLIMITED,
+                FreeStorage.UNLIMITED,
                 isStrict);
         router = new ApiRouter(services);
         loop = router.newLoop(this::submit);
     }
 
-    static ApiFixture standalone() {
+    public static ApiFixture standalone() {
         return new ApiFixture("");
     }
 
@@ -73,7 +80,7 @@ final class ApiFixture implements JetStreamAccounts {
     }
 
     /** Asks an API subject, given without its prefix; the replies' texts, CRLF shown as a bar. */
-    String ask(String subject, String body) {
+    public String ask(String subject, String body) {
         return ask(subject, "", body);
     }
 

@@ -2,7 +2,9 @@ package io.tidemark.gateway.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.api.request.ApiRequest;
+import io.tidemark.gateway.api.request.Handling;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.Ack;

@@ -1,25 +1,25 @@
 package io.tidemark.gateway.api;
 
 import io.tidemark.meta.MetaClient;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.StreamId;
-import io.tidemark.meta.Successor;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfigRules;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfigRules;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A meta group of one, in memory: decides and answers at once. */
-final class FakeMetaClient implements MetaClient {
+public final class FakeMetaClient implements MetaClient {
     static final long CREATED_AT_NANOS = 1_700_000_000_000_000_000L;
 
     private static final PeerId PEER = new PeerId("n1", "00000001");
@@ -54,14 +54,14 @@ final class FakeMetaClient implements MetaClient {
     }
 
     /** Makes changes that this node doesn't hear of until it catches up. */
-    void hiddenFromThisNode(Runnable changes) {
+    public void hiddenFromThisNode(Runnable changes) {
         MetaImage before = image;
         changes.run();
         shown = before;
     }
 
     /** The next change is carried out, but its answer is lost. */
-    void loseNextAnswer() {
+    public void loseNextAnswer() {
         losesAnswer = true;
     }
 
@@ -138,12 +138,12 @@ final class FakeMetaClient implements MetaClient {
                 new StreamId("stream-" + number),
                 number,
                 new GroupId(new UUID(0, number)),
-                Replicas.founding(List.of(PEER), image.revision() + 1),
+                Replicas.bootstrap(List.of(PEER), image.revision() + 1),
                 account,
                 config,
                 CREATED_AT_NANOS,
                 image.revision() + 1,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of()));
         return answer(new MetaReply.Put(image.revision(), number, "", true));
     }
@@ -197,7 +197,7 @@ final class FakeMetaClient implements MetaClient {
         if (existing == null) {
             return refuse(JetStreamApiError.STREAM_NOT_FOUND);
         }
-        WantedConsumer consumer = existing.consumers().get(config.name());
+        DesiredConsumer consumer = existing.consumers().get(config.name());
         if (consumer == null && action == Action.UPDATE) {
             return refuse(JetStreamApiError.CONSUMER_DOES_NOT_EXIST);
         }
@@ -210,7 +210,7 @@ final class FakeMetaClient implements MetaClient {
             return answer(new MetaReply.Refused(refused.get()));
         }
         String id = consumer == null ? "consumer-" + (image.revision() + 1) : consumer.id();
-        WantedConsumer wanted = new WantedConsumer(id, config, CREATED_AT_NANOS, image.revision() + 1);
+        DesiredConsumer wanted = new DesiredConsumer(id, config, CREATED_AT_NANOS, image.revision() + 1);
         put(with(existing, existing.config(), existing.consumers().with(wanted)));
         return answer(new MetaReply.Put(image.revision(), existing.number(), id, consumer == null));
     }
@@ -218,7 +218,7 @@ final class FakeMetaClient implements MetaClient {
     @Override
     public CompletableFuture<MetaReply> deleteConsumer(String account, String stream, String consumer) {
         StreamAssignment existing = image.stream(id(account, stream)).orElse(null);
-        WantedConsumer known = image().stream(account, stream)
+        DesiredConsumer known = image().stream(account, stream)
                 .map(found -> found.consumers().get(consumer))
                 .orElse(null);
         if (existing == null) {
@@ -249,7 +249,7 @@ final class FakeMetaClient implements MetaClient {
         return new MetaImage(image.revision() + 1, "cluster", 1, 99, Map.of(), Map.copyOf(streams), Map.of());
     }
 
-    private StreamAssignment with(StreamAssignment stream, StreamConfig config, WantedConsumers consumers) {
+    private StreamAssignment with(StreamAssignment stream, StreamConfig config, DesiredConsumers consumers) {
         return new StreamAssignment(
                 stream.id(),
                 stream.number(),

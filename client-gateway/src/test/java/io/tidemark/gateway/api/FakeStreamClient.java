@@ -1,6 +1,6 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.Peer;
@@ -16,10 +16,10 @@ import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamState;
-import io.tidemark.stream.model.SubjectFilter;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.SubjectFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The leaders of all streams, in memory: streams and consumers as the fake meta group has them, messages as put. */
-final class FakeStreamClient implements StreamClient {
+public final class FakeStreamClient implements StreamClient {
     static final long STORED_AT_NANOS = 1_700_000_100_000_000_000L;
 
     private final FakeMetaClient meta;
@@ -52,7 +52,7 @@ final class FakeStreamClient implements StreamClient {
     }
 
     /** Stores a message under the next sequence, a second after the last one. */
-    void store(String stream, String subject, String headers, String payload) {
+    public void store(String stream, String subject, String headers, String payload) {
         int number = number(stream);
         long sequence = lastSequences.merge(number, 1L, Long::sum);
         of(number)
@@ -81,7 +81,7 @@ final class FakeStreamClient implements StreamClient {
     }
 
     /** Answers each proposed command from here on. */
-    void onPropose(Supplier<StreamResponse> answers) {
+    public void onPropose(Supplier<StreamResponse> answers) {
         proposals = answers;
     }
 
@@ -180,7 +180,7 @@ final class FakeStreamClient implements StreamClient {
         StreamAssignment stream = meta.image().stream(request.stream()).orElseThrow();
         long last = lastSequences.getOrDefault(request.stream(), 0L);
         List<ConsumerStatus> statuses = new ArrayList<>();
-        for (WantedConsumer consumer : new TreeMap<>(stream.consumers()).values()) {
+        for (DesiredConsumer consumer : new TreeMap<>(stream.consumers()).values()) {
             if (request.names().isEmpty()
                     || request.names().contains(consumer.config().name())) {
                 statuses.add(new ConsumerStatus(

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.api;
 
+import io.tidemark.gateway.api.request.ApiReplies;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -7,31 +8,31 @@ import java.util.List;
 import java.util.Set;
 
 /** Keeps what was sent; says that somebody listens where it was told so. */
-final class RecordingReplies implements ApiReplies {
+public final class RecordingReplies implements ApiReplies {
     private final List<Sent> replies = new ArrayList<>();
     private final List<Sent> published = new ArrayList<>();
     private final Set<String> listened = new HashSet<>();
 
     /** What was sent, and where. */
-    record Sent(String subject, Bytes headers, Bytes payload) {
-        String text() {
+    public record Sent(String subject, Bytes headers, Bytes payload) {
+        public String text() {
             return headers.utf8() + payload.utf8();
         }
     }
 
-    void listenTo(String subject) {
+    public void listenTo(String subject) {
         listened.add(subject);
     }
 
     /** The replies since the last call. */
-    List<Sent> takeReplies() {
+    public List<Sent> takeReplies() {
         List<Sent> taken = List.copyOf(replies);
         replies.clear();
         return taken;
     }
 
     /** The events since the last call. */
-    List<Sent> takePublished() {
+    public List<Sent> takePublished() {
         List<Sent> taken = List.copyOf(published);
         published.clear();
         return taken;

@@ -3,14 +3,16 @@ package io.tidemark.gateway.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.OutboxReplies;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
-import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.leader.AdvisorySink.Subject;
+import io.tidemark.stream.leader.context.AdvisorySink.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,17 @@ package io.tidemark.gateway.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.gateway.json.AckPayloadJson.AckPayload;
-import io.tidemark.gateway.json.MessageSelectorJson.DirectRequest;
-import io.tidemark.gateway.json.MessageSelectorJson.MessageQuery;
+import io.tidemark.gateway.json.api.AckPayloadJson;
+import io.tidemark.gateway.json.api.AckPayloadJson.AckPayload;
+import io.tidemark.gateway.json.api.MessageDeleteRequestJson;
+import io.tidemark.gateway.json.api.MessageSelectorJson;
+import io.tidemark.gateway.json.api.MessageSelectorJson.DirectRequest;
+import io.tidemark.gateway.json.api.MessageSelectorJson.MessageQuery;
+import io.tidemark.gateway.json.api.PagedRequestJson;
+import io.tidemark.gateway.json.api.PullRequestJson;
+import io.tidemark.gateway.json.api.PurgeRequestJson;
+import io.tidemark.gateway.json.api.StreamInfoRequestJson;
+import io.tidemark.gateway.json.protocol.ConnectJson;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamRequest;

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** Reads tables of requests: a line with a body, a line with {@code =>} and what becomes of it. */
-final class RequestTable {
+public final class RequestTable {
     private RequestTable() {}
 
-    static Stream<Arguments> rows(String resource) throws IOException {
+    public static Stream<Arguments> rows(String resource) throws IOException {
         List<Arguments> rows = new ArrayList<>();
         String body = "";
         for (String line : lines(resource)) {
@@ -29,7 +29,7 @@ final class RequestTable {
     }
 
     /** In the words of the tables. */
-    static String outcome(Checked<?> checked) {
+    public static String outcome(Checked<?> checked) {
         return checked instanceof Checked.Refused<?> refused
                 ? refused.reason().error().code() + "/"
                         + refused.reason().error().errorCode() + " "
@@ -37,14 +37,14 @@ final class RequestTable {
                 : "ok";
     }
 
-    static <T> T accepted(Checked<T> checked) {
+    public static <T> T accepted(Checked<T> checked) {
         if (checked instanceof Checked.Accepted<T> accepted) {
             return accepted.config();
         }
         throw new AssertionError(outcome(checked));
     }
 
-    static String text(Bytes bytes) {
+    public static String text(Bytes bytes) {
         return new String(bytes.toArray(), StandardCharsets.UTF_8);
     }
 

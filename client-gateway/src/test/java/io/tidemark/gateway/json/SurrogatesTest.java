@@ -2,6 +2,7 @@ package io.tidemark.gateway.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.gateway.json.protocol.ConnectJson;
 import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.storage.Bytes;
 import java.nio.charset.StandardCharsets;

@@ -3,13 +3,13 @@ package io.tidemark.gateway.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.Message;
-import io.tidemark.gateway.subject.Receiver;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
-import io.tidemark.gateway.subject.StreamTarget;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.gateway.subject.Subscription;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;

@@ -10,7 +10,7 @@ import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

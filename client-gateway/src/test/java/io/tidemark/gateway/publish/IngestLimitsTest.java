@@ -9,7 +9,7 @@ import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

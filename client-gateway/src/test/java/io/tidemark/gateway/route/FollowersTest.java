@@ -3,8 +3,8 @@ package io.tidemark.gateway.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ class FollowersTest {
         }
 
         @Override
-        public void message(Delivery first, Followers run) {
+        public void message(Delivery first, MessageRunReader run) {
             received.add(first);
             while (run.next()) {
                 inRuns++;

@@ -6,16 +6,16 @@ import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.Acquaintance;
 import io.tidemark.gateway.route.proto.InterestChange;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Links.Delivery;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -148,7 +148,7 @@ final class InboundLinkTest {
         }
 
         @Override
-        public void acquaintances(List<Acquaintance> nodes) {
+        public void knownPeers(List<Acquaintance> nodes) {
             nodes.forEach(node -> told.add("knows " + node.getNode()));
         }
 
@@ -184,7 +184,7 @@ final class InboundLinkTest {
     }
 
     /** A line that takes everything. */
-    private static final class RecordingLine implements Line {
+    private static final class RecordingLine implements LinkStream {
         private final List<Bytes> written = new ArrayList<>();
         private int closed;
 

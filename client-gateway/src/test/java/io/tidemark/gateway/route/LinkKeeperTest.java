@@ -21,7 +21,7 @@ final class LinkKeeperTest {
         links.announce(LinkTableTest.announcement("n1"));
         CountDownLatch attempts = new CountDownLatch(2);
 
-        try (LinkKeeper keeper = new LinkKeeper(links, address -> {
+        try (LinkMaintainer keeper = new LinkMaintainer(links, address -> {
             attempts.countDown();
             throw new IllegalStateException("fails on purpose");
         })) {

@@ -41,7 +41,7 @@ class LinkPortTest {
     }
 
     /** What came, as "name size". */
-    private static class Collecting implements Line.End {
+    private static class Collecting implements LinkStream.End {
         private final String name;
         private final BlockingQueue<String> heard;
 
@@ -64,8 +64,8 @@ class LinkPortTest {
         }
     }
 
-    private static Line dialled(LinkPort from, int listening, Line.End end) throws Exception {
-        CompletableFuture<Line> dialled = new CompletableFuture<>();
+    private static LinkStream dialled(LinkPort from, int listening, LinkStream.End end) throws Exception {
+        CompletableFuture<LinkStream> dialled = new CompletableFuture<>();
         from.dial(
                 "127.0.0.1:" + listening,
                 line -> {
@@ -84,7 +84,7 @@ class LinkPortTest {
     void framesOfAllSizesArriveWhereTheNodesShareASecret() throws Exception {
         int listening = port(OLD, NEW).listen(line -> new Collecting("a", accepted));
 
-        Line line = dialled(port(NEW), listening, new Collecting("b", accepted));
+        LinkStream line = dialled(port(NEW), listening, new Collecting("b", accepted));
         line.execute(() -> {
             for (int size : new int[] {0, 1, 3_000_000, 5}) {
                 line.write(Bytes.wrap(new byte[size]));
@@ -105,7 +105,7 @@ class LinkPortTest {
             }
         });
         AtomicInteger signs = new AtomicInteger();
-        Line line = dialled(port(OLD), listening, new Collecting("b", accepted) {
+        LinkStream line = dialled(port(OLD), listening, new Collecting("b", accepted) {
             @Override
             public void arriving() {
                 signs.incrementAndGet();
@@ -131,7 +131,7 @@ class LinkPortTest {
             }
         });
 
-        Line line = dialled(port(OLD), listening, new Collecting("b", accepted));
+        LinkStream line = dialled(port(OLD), listening, new Collecting("b", accepted));
         line.execute(() -> line.write(Bytes.wrap(new byte[1])));
 
         assertThat(List.of(next(), next())).containsExactlyInAnyOrder("a closed", "b closed");
@@ -142,7 +142,7 @@ class LinkPortTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout(60_000);
             CompletableFuture<Throwable> failed = new CompletableFuture<>();
-            Line attempt = port(OLD)
+            LinkStream attempt = port(OLD)
                     .dial(
                             "127.0.0.1:" + silent.getLocalPort(),
                             line -> new Collecting("b", accepted),
@@ -168,7 +168,7 @@ class LinkPortTest {
 
         port(NEW).dial("127.0.0.1:" + listening, line -> new Collecting("b", accepted), refused::complete);
 
-        assertThat(refused.get(60, TimeUnit.SECONDS)).isInstanceOf(LinkProofs.StrangerException.class);
+        assertThat(refused.get(60, TimeUnit.SECONDS)).isInstanceOf(LinkAuthentication.StrangerException.class);
         assertThat(accepted).isEmpty();
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
@@ -43,7 +43,7 @@ final class LinkTableTest {
     void buildsAreLinkedWhereTheyShareAFeatureLevel() {
         LinkTable table = table(List.of());
         table.announce(announcement("n1", 7, 8));
-        LinkJudge judge = new LinkJudge("c", table);
+        LinkPolicy judge = new LinkPolicy("c", table);
 
         assertThat(judge.judge("c", heard(6, 7))).isNull();
         assertThat(judge.judge("c", heard(8, 9))).isNull();
@@ -101,7 +101,7 @@ final class LinkTableTest {
                 false);
     }
 
-    private static final class Silence implements Line.End {
+    private static final class Silence implements LinkStream.End {
         @Override
         public void frame(Bytes frame) {}
 

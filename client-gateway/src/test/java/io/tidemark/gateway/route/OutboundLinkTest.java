@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.storage.Bytes;
 import java.util.List;

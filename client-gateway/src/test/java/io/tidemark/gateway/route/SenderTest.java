@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.Backpressure;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ class SenderTest {
 
     @BeforeEach
     void forgetOtherTests() {
-        Congestion.takeFull();
+        Backpressure.takeFull();
     }
 
     @Test
@@ -73,7 +73,7 @@ class SenderTest {
     void aFullLinkHoldsPublishersAndDropsNothing() {
         isReady = false;
         int sent = 0;
-        while (Congestion.takeFull().isEmpty()) {
+        while (Backpressure.takeFull().isEmpty()) {
             assertThat(sender.send(delivery(100_000))).isTrue();
             sent++;
         }
@@ -120,7 +120,7 @@ class SenderTest {
         Delivery stored = new Delivery(
                 "A", "inbox", true, List.of(), 0, delivery(1_000_000).message());
         isReady = false;
-        while (Congestion.takeFull().isEmpty()) {
+        while (Backpressure.takeFull().isEmpty()) {
             sender.send(delivery(1_000_000));
         }
 
@@ -139,7 +139,7 @@ class SenderTest {
     @Test
     void publishersGoOnWhenTheLinkEnds() {
         isReady = false;
-        while (Congestion.takeFull().isEmpty()) {
+        while (Backpressure.takeFull().isEmpty()) {
             sender.send(delivery(100_000));
         }
         List<String> told = new ArrayList<>();
@@ -181,7 +181,7 @@ class SenderTest {
                         }
 
                         @Override
-                        public void message(Delivery delivery, Followers followers) {
+                        public void message(Delivery delivery, MessageRunReader followers) {
                             received.add(delivery);
                         }
                     },

@@ -10,7 +10,7 @@ class SilenceTest {
     /** Clocks may begin anywhere, and pass their end. */
     private static final long START = Long.MAX_VALUE - SECOND;
 
-    private final Silence silence = new Silence(START);
+    private final LinkIdleTimer silence = new LinkIdleTimer(START);
 
     @Test
     void aLargeFrameHasTheTimeOfASlowConnection() {

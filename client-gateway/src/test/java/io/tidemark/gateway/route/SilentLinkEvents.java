@@ -1,6 +1,6 @@
 package io.tidemark.gateway.route;
 
-import io.tidemark.meta.founding.Announcement;
+import io.tidemark.meta.bootstrap.Announcement;
 
 /** For a link whose events a test doesn't look at. */
 final class SilentLinkEvents implements OutboundLink.Events {

@@ -2,10 +2,10 @@ package io.tidemark.gateway.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.gateway.subject.Congestion;
-import io.tidemark.gateway.subject.InternalService.Request;
-import io.tidemark.gateway.subject.InternalService.Requester;
-import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.subject.Backpressure;
+import io.tidemark.gateway.subject.interest.InternalService.Request;
+import io.tidemark.gateway.subject.interest.InternalService.Requester;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +46,11 @@ class StoreRelayTest {
 
     @Test
     void clientsAreHeldWhileMuchWaitsAndHearNoBeyondABound() {
-        Congestion.takeFull(); // What other tests left on this thread.
+        Backpressure.takeFull(); // What other tests left on this thread.
         for (int i = 0; i < 8; i++) {
             assertThat(offer()).isTrue();
         }
-        List<Congestion.Room> full = Congestion.takeFull();
+        List<Backpressure.Room> full = Backpressure.takeFull();
         assertThat(full).containsExactly(relay);
         List<String> resumed = new ArrayList<>();
         full.get(0).whenRoom(() -> resumed.add("client"));
@@ -58,7 +58,7 @@ class StoreRelayTest {
         while (offer()) {
             taken++;
         }
-        Congestion.takeFull();
+        Backpressure.takeFull();
 
         assertThat(taken).isBetween(60, 70);
         assertThat(sent).isEmpty();

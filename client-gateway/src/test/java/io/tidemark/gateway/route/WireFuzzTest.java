@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.gateway.Fuzz;
 import io.tidemark.gateway.route.proto.InterestChange;
 import io.tidemark.gateway.route.proto.RouteItem;
-import io.tidemark.gateway.subject.Links.Delivery;
-import io.tidemark.gateway.subject.Message;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import java.util.Collections;
@@ -56,7 +56,7 @@ class WireFuzzTest {
         public void item(RouteItem item) {}
 
         @Override
-        public void message(Delivery first, Followers run) {
+        public void message(Delivery first, MessageRunReader run) {
             while (run.next()) {
                 assertThat(run.subject().isEmpty()).isFalse();
             }

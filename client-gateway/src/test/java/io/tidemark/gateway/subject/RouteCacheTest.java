@@ -3,6 +3,10 @@ package io.tidemark.gateway.subject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.subject.interest.Match;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

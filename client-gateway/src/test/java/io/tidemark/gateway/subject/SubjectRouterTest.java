@@ -3,8 +3,14 @@ package io.tidemark.gateway.subject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.AccountWays.Way;
-import io.tidemark.gateway.subject.Links.Delivery;
+import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.interest.Links;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.LocalInterest;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.storage.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,18 +45,18 @@ class SubjectRouterTest {
     /** Messages that come meanwhile find it, and what loops remember of their way stays good. */
     @Test
     void aWayThatStaysIsNotTouched() {
-        router.ways(new AccountWays(List.of(way("x"), way("y")), Map.of()));
+        router.imports(new AccountImports(List.of(way("x"), way("y")), Map.of()));
         long before = cache.account.interest().generation();
 
-        router.ways(new AccountWays(List.of(way("x"), way("y")), Map.of()));
+        router.imports(new AccountImports(List.of(way("x"), way("y")), Map.of()));
         assertThat(cache.account.interest().generation()).isEqualTo(before);
 
-        router.ways(new AccountWays(List.of(way("y")), Map.of()));
+        router.imports(new AccountImports(List.of(way("y")), Map.of()));
         assertThat(cache.account.interest().generation()).isEqualTo(before + 1);
     }
 
     private static Way way(String subject) {
-        return new Way(ACCOUNT, subject, new Crossing("B", Crossing.mapper(subject, subject), null));
+        return new Way(ACCOUNT, subject, new SubjectImport("B", SubjectImport.mapper(subject, subject), null));
     }
 
     @Test
@@ -135,16 +141,16 @@ class SubjectRouterTest {
     }
 
     @Test
-    void aStandInKeepsAnAnswerThatTheLinkRefuses() {
-        StandIn standIn = new StandIn(router, ACCOUNT, new HeapBudget(1 << 20).outputs());
-        standIn.listen("jobs");
+    void aReplyForwarderKeepsAnAnswerThatTheLinkRefuses() {
+        ReplyForwarder replyForwarder = new ReplyForwarder(router, ACCOUNT, new HeapBudget(1 << 20).outputs());
+        replyForwarder.listen("jobs");
         publish();
         behindAFullLink("n2", "");
 
-        assertThat(standIn.forward()).isFalse();
+        assertThat(replyForwarder.forward()).isFalse();
         nodes.full.clear();
 
-        assertThat(standIn.forward()).isTrue();
+        assertThat(replyForwarder.forward()).isTrue();
         assertThat(nodes.sent).hasSize(1);
         assertThat(router.undelivered()).isZero();
     }
@@ -152,11 +158,11 @@ class SubjectRouterTest {
     @Test
     void anAccountThatAsksWithoutEndTakesNoAnswerFromAnother() {
         Member asker = member();
-        CrossingReplies replies = new CrossingReplies(router, () -> 0);
+        ImportReplies replies = new ImportReplies(router, () -> 0);
         replies.hear("SERVICE");
-        Crossing.Answers once = new Crossing.Answers(false, Duration.ofMinutes(2));
+        SubjectImport.Answers once = new SubjectImport.Answers(false, Duration.ofMinutes(2));
         String reply = replies.open(ACCOUNT, "SERVICE", "jobs", once);
-        for (int i = 0; i < CrossingReplies.MAX_PENDING; i++) {
+        for (int i = 0; i < ImportReplies.MAX_PENDING; i++) {
             replies.open("GREEDY", "SERVICE", "inbox", once);
         }
 
@@ -169,9 +175,9 @@ class SubjectRouterTest {
     void eachOfSeveralAnswersStartsTheTimeAnew() {
         Member asker = member();
         AtomicLong now = new AtomicLong();
-        CrossingReplies replies = new CrossingReplies(router, now::get);
+        ImportReplies replies = new ImportReplies(router, now::get);
         replies.hear("SERVICE");
-        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", new Crossing.Answers(true, Duration.ofNanos(10)));
+        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", new SubjectImport.Answers(true, Duration.ofNanos(10)));
 
         for (long at : List.of(8L, 16L, 24L, 35L)) {
             now.set(at);

@@ -1,6 +1,13 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
+import io.tidemark.bench.client.AllOf;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Backlog;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Reply;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.TimedRequest;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import java.io.IOException;
@@ -37,10 +44,10 @@ public final class Backup implements Activity {
     static Figures besidePublishers(Run run) throws IOException {
         Backlog.publish(run, 3, 5 * run.load().operations());
         Connection connection = run.connect();
-        Chore.Step publish =
-                new Chore.Step(run.stream() + ".x", "x".repeat(run.load().payloadBytes()));
-        List<Chore> publishers = IntStream.range(0, 16)
-                .mapToObj(i -> new Chore(connection, "p" + i, Duration.ZERO, round -> List.of(publish)))
+        TimedRequest.Step publish =
+                new TimedRequest.Step(run.stream() + ".x", "x".repeat(run.load().payloadBytes()));
+        List<TimedRequest> publishers = IntStream.range(0, 16)
+                .mapToObj(i -> new TimedRequest(connection, "p" + i, Duration.ZERO, round -> List.of(publish)))
                 .toList();
         double before = rateAlone(run, publishers);
         long beginAt = System.nanoTime();
@@ -53,16 +60,16 @@ public final class Backup implements Activity {
                 .put("backup s", seconds);
     }
 
-    private static double rateAlone(Run run, List<Chore> publishers) throws IOException {
-        long enough = Chore.rounds(publishers) + run.load().operations() / 2;
-        return rate(run, publishers, Activity.until(() -> Chore.rounds(publishers) >= enough, "too few acks"));
+    private static double rateAlone(Run run, List<TimedRequest> publishers) throws IOException {
+        long enough = TimedRequest.rounds(publishers) + run.load().operations() / 2;
+        return rate(run, publishers, Activity.until(() -> TimedRequest.rounds(publishers) >= enough, "too few acks"));
     }
 
-    private static double rate(Run run, List<Chore> publishers, Activity during) throws IOException {
-        long before = Chore.rounds(publishers);
+    private static double rate(Run run, List<TimedRequest> publishers, Activity during) throws IOException {
+        long before = TimedRequest.rounds(publishers);
         long beginAt = System.nanoTime();
         run.prepare(new AllOf(List.of(new AllOf(publishers), during)));
-        return (Chore.rounds(publishers) - before) * 1e9 / (System.nanoTime() - beginAt);
+        return (TimedRequest.rounds(publishers) - before) * 1e9 / (System.nanoTime() - beginAt);
     }
 
     @Override

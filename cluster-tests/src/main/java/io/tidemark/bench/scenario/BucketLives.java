@@ -1,6 +1,11 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Reply;
+import io.tidemark.bench.client.Requester;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;
@@ -52,7 +57,7 @@ record BucketLives(String prefix) implements Requester.Requests {
         }
     }
 
-    /** See {@link Api#awaitTaken}. */
+    /** See {@code Api#awaitTaken}. */
     @Override
     public boolean isTooEarly(int number, Message answer) {
         return number % STEPS == 1 && answer.hasHeaders() && answer.headers().startsWith(Api.NO_RESPONDERS);

@@ -1,6 +1,8 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import java.util.List;
 /** Clients that connect one after the other, subscribe, and stay. */
 final class Connecting implements Activity {
     private static final int MAX_CLIENTS = 9000;
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private final int port;
     private final int count;
@@ -44,7 +46,7 @@ final class Connecting implements Activity {
         while (!done()) {
             Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
             clients.add(client);
-            client.setSoTimeout(PATIENCE_MILLIS);
+            client.setSoTimeout(TIMEOUT_MILLIS);
             expect(client, "INFO");
             client.getOutputStream()
                     .write(Connection.ascii(

@@ -2,6 +2,9 @@ package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Requester;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;

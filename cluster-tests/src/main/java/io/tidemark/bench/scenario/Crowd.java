@@ -1,6 +1,12 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
+import io.tidemark.bench.client.Bystander;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.PlainClient;
+import io.tidemark.bench.client.Readiness;
+import io.tidemark.bench.client.Reply;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.server.Node;
 import io.tidemark.bench.server.Usage;
 import io.tidemark.bench.wire.Activity;
@@ -17,7 +23,7 @@ final class Crowd {
     private static final int SUBSCRIPTIONS = 100;
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double BYTES_PER_MEGABYTE = 1 << 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Run run;
     private final Node node;
@@ -45,8 +51,8 @@ final class Crowd {
         try {
             timed("subscribe", this::subscribe);
             figures.put("RSS MB", Usage.of(node.pid()).residentBytes() / BYTES_PER_MEGABYTE);
-            timed("/subsz", () -> node.page("subsz?subs=1&test=" + subject(0, 0), PATIENCE));
-            timed("/connz", () -> node.page("connz?subs=1&sort=subs", PATIENCE));
+            timed("/subsz", () -> node.page("subsz?subs=1&test=" + subject(0, 0), TIMEOUT));
+            timed("/connz", () -> node.page("connz?subs=1&sort=subs", TIMEOUT));
             timed("rejoin", this::rejoin);
             timed("leave", () -> leave(before));
             return figures;
@@ -112,7 +118,7 @@ final class Crowd {
     }
 
     private static long subscriptions(Node node) throws IOException {
-        return new Reply(node.page("varz", PATIENCE)).numberOf("subscriptions");
+        return new Reply(node.page("varz", TIMEOUT)).numberOf("subscriptions");
     }
 
     private void closeAll() throws IOException {

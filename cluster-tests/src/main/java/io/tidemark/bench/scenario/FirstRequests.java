@@ -1,5 +1,9 @@
 package io.tidemark.bench.scenario;
 
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Readiness;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.EventLoop;

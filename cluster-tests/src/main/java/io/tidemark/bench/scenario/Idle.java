@@ -1,5 +1,7 @@
 package io.tidemark.bench.scenario;
 
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.server.RaftState;
 import io.tidemark.bench.server.Usage;
 import java.io.IOException;

@@ -3,6 +3,13 @@ package io.tidemark.bench.scenario;
 import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.check.DeliveryLedger;
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Bucket;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Publisher;
+import io.tidemark.bench.client.PushReader;
+import io.tidemark.bench.client.Requester;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;
 

@@ -2,6 +2,12 @@ package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.DeliveryLedger;
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.AllOf;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.PushReader;
+import io.tidemark.bench.client.RetryingPublisher;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.Target;
 import io.tidemark.bench.server.Node;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
@@ -26,7 +32,7 @@ final class LeaderLoss {
                 .orElseThrow();
         Target target = new Target(run.stream(), messages);
         Payload payload = new Payload(run.load().payloadBytes());
-        PersistentPublisher publisher = new PersistentPublisher(run.connect(survivor), target, payload, messages);
+        RetryingPublisher publisher = new RetryingPublisher(run.connect(survivor), target, payload, messages);
         run.disconnectFirst();
         run.prepare(new AllOf(List.of(publisher, new Kill(leader, publisher, messages / PART_BEFORE))));
         target.ledger().checkComplete();
@@ -47,7 +53,7 @@ final class LeaderLoss {
     }
 
     /** Kills a node when so many messages are acked. */
-    private record Kill(Node node, PersistentPublisher publisher, int after) implements Activity {
+    private record Kill(Node node, RetryingPublisher publisher, int after) implements Activity {
         @Override
         public void turn() {
             if (publisher.acked() >= after && node.alive()) {

@@ -2,6 +2,11 @@ package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.DeliveryLedger;
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Publisher;
+import io.tidemark.bench.client.Puller;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.Target;
 import io.tidemark.bench.wire.Activity;
 import java.io.IOException;
 import org.HdrHistogram.Histogram;

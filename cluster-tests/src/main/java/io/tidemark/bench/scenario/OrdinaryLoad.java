@@ -1,7 +1,12 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.scenario.Chore.Step;
+import io.tidemark.bench.client.AllOf;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.TimedRequest;
+import io.tidemark.bench.client.TimedRequest.Step;
 import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import java.io.IOException;
@@ -31,30 +36,31 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
         Connection client = run.connect();
         Worker worker = new Worker(run, client, jobs);
         client.subscribe("echo", request -> client.answer(request, Connection.ascii(VALUE)));
-        List<Chore> chores = new ArrayList<>(IntStream.range(0, 4)
-                .mapToObj(p -> new Chore(
+        List<TimedRequest> chores = new ArrayList<>(IntStream.range(0, 4)
+                .mapToObj(p -> new TimedRequest(
                         client,
                         "orders",
                         Duration.ofMillis(4),
                         i -> List.of(new Step(orders + "." + p + "." + i % 5000, p + "-" + i, VALUE))))
                 .toList());
-        Chore job = new Chore(
+        TimedRequest job = new TimedRequest(
                 client, "jobs", Duration.ofMillis(7), i -> List.of(new Step(jobs + "." + i % 50, worker.job(i))));
-        Chore tenant = new Chore(client, "tenants", Duration.ofSeconds(2), i -> tenant(run.stream() + "T" + i));
+        TimedRequest tenant =
+                new TimedRequest(client, "tenants", Duration.ofSeconds(2), i -> tenant(run.stream() + "T" + i));
         chores.addAll(List.of(
                 job,
                 tenant,
-                new Chore(
+                new TimedRequest(
                         client,
                         "puts",
                         Duration.ofMillis(10),
                         i -> List.of(new Step(state + "." + i * 7919L % 20_000, VALUE))),
-                new Chore(client, "requests", Duration.ofMillis(10), i -> List.of(new Step("echo", VALUE))),
-                new Chore(client, "readers", Duration.ofMillis(200), i -> reader(orders, i))));
+                new TimedRequest(client, "requests", Duration.ofMillis(10), i -> List.of(new Step("echo", VALUE))),
+                new TimedRequest(client, "readers", Duration.ofMillis(200), i -> reader(orders, i))));
         int count = run.load().operations();
-        Activity enough = Activity.until(() -> Chore.rounds(chores) >= count, "too few operations");
+        Activity enough = Activity.until(() -> TimedRequest.rounds(chores) >= count, "too few operations");
         Figures figures = run.measure("op", count, new AllOf(List.of(new AllOf(chores), enough)));
-        run.prepare(Activity.until(() -> worker.confirmed >= Chore.rounds(List.of(job)), "a job is lost"));
+        run.prepare(Activity.until(() -> worker.confirmed >= TimedRequest.rounds(List.of(job)), "a job is lost"));
         return figures.put(chores.get(0).latencies())
                 .put("job to its worker p50 ms", Figures.percentile(worker.latencies, 50) / 1e6)
                 .put("bucket made, used, removed ms", Figures.percentile(tenant.latencies(), 50) / 1e6);

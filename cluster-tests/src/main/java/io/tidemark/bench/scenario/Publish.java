@@ -1,6 +1,12 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.AllOf;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Load;
+import io.tidemark.bench.client.Publisher;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.Target;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.DeliveryLedger;
+import io.tidemark.bench.client.Backlog;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Puller;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.server.Node;
 import io.tidemark.bench.wire.Connection;
 import java.io.IOException;

@@ -1,6 +1,10 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.DeliveryLedger;
+import io.tidemark.bench.client.Backlog;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.PushReader;
+import io.tidemark.bench.client.Run;
 import java.io.IOException;
 
 /** Reading a stream of three replicas that is full, pushed with flow control. */

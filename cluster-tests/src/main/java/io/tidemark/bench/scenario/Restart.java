@@ -2,6 +2,12 @@ package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.check.DeliveryLedger;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Backlog;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Readiness;
+import io.tidemark.bench.client.Reply;
+import io.tidemark.bench.client.Run;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.wire.EventLoop;
 import java.io.IOException;
@@ -14,7 +20,7 @@ import java.time.Duration;
  */
 record Restart(int replicas) implements Scenario.Work {
     private static final int MESSAGES_PER_OPERATION = 5;
-    private static final Duration PATIENCE = Duration.ofMillis(250);
+    private static final Duration TIMEOUT = Duration.ofMillis(250);
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -45,7 +51,7 @@ record Restart(int replicas) implements Scenario.Work {
             try (EventLoop loop = new EventLoop()) {
                 Api api = new Api(loop, loop.connect(cluster.nodes().get(0).port()));
                 while (true) {
-                    Reply reply = api.send(stream + ".x", "after", PATIENCE);
+                    Reply reply = api.send(stream + ".x", "after", TIMEOUT);
                     if (!reply.failed()) {
                         return reply.numberOf("seq");
                     }

@@ -1,5 +1,7 @@
 package io.tidemark.bench.scenario;
 
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Run;
 import java.io.IOException;
 
 /**

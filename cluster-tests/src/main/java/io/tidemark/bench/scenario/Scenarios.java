@@ -1,5 +1,6 @@
 package io.tidemark.bench.scenario;
 
+import io.tidemark.bench.client.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -3,6 +3,12 @@ package io.tidemark.bench.scenario;
 import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.check.DeliveryLedger;
 import io.tidemark.bench.check.Payload;
+import io.tidemark.bench.client.AllOf;
+import io.tidemark.bench.client.Figures;
+import io.tidemark.bench.client.Publisher;
+import io.tidemark.bench.client.Puller;
+import io.tidemark.bench.client.Run;
+import io.tidemark.bench.client.Target;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +17,7 @@ import java.util.List;
 final class WorkQueue {
     private WorkQueue() {}
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     static Figures run(Run run) throws IOException {
         int messages = run.load().operations();
@@ -35,7 +41,7 @@ final class WorkQueue {
 
     /** All acks were sent before the last one, which was confirmed; what they remove may need a moment. */
     private static void awaitEmpty(Run run) throws IOException {
-        long deadlineAt = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineAt = System.nanoTime() + TIMEOUT.toNanos();
         long left = run.api().streamInfo(run.stream()).numberOf("messages");
         while (left > 0) {
             if (System.nanoTime() > deadlineAt) {

@@ -57,12 +57,12 @@ public final class Node {
     }
 
     /** A monitoring page; {@code path} has no leading slash. Fails unless its status is 200. */
-    public String page(String path, Duration patience) throws IOException {
+    public String page(String path, Duration timeout) throws IOException {
         URLConnection connection = URI.create("http://127.0.0.1:" + monitorPort + "/" + path)
                 .toURL()
                 .openConnection();
-        connection.setConnectTimeout((int) patience.toMillis());
-        connection.setReadTimeout((int) patience.toMillis());
+        connection.setConnectTimeout((int) timeout.toMillis());
+        connection.setReadTimeout((int) timeout.toMillis());
         try (InputStream body = connection.getInputStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public record RaftState(long entries, long terms) {
     private static final Pattern COMMITTED = Pattern.compile("\"committed\"\\s*:\\s*(\\d+)");
     private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The state of the nodes that run; zeros where there are no groups. */
     public static RaftState of(Cluster cluster) {
@@ -30,7 +30,7 @@ public record RaftState(long entries, long terms) {
     /** Empty where a node has no groups, or doesn't answer. */
     private static String page(Node node) {
         try {
-            return node.page("raftz?acc=$G", PATIENCE);
+            return node.page("raftz?acc=$G", TIMEOUT);
         } catch (IOException noGroups) {
             return "";
         }

@@ -1,7 +1,7 @@
 package io.tidemark.bench.sizes;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.scenario.Readiness;
+import io.tidemark.bench.client.Readiness;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.server.ServerChoice;
 import java.io.FileDescriptor;

@@ -1,9 +1,9 @@
 package io.tidemark.bench.sizes;
 
 import io.tidemark.bench.check.CheckFailed;
-import io.tidemark.bench.scenario.Api;
+import io.tidemark.bench.client.Api;
+import io.tidemark.bench.client.Reply;
 import io.tidemark.bench.scenario.Backup;
-import io.tidemark.bench.scenario.Reply;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.server.Usage;
 import io.tidemark.bench.wire.Activity;
@@ -26,7 +26,7 @@ final class Session {
     static final String STREAM = "SIZES";
 
     private static final Duration LIMIT = Duration.ofMinutes(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ACKS = "_INBOX.sizes.";
     private static final String DELIVERIES = "_INBOX.delivered";
     private static final int FETCHED_AT_ONCE = 1000;
@@ -263,7 +263,7 @@ final class Session {
                 -1,
                 Connection.ascii(json),
                 json.length());
-        loop.run(Activity.until(() -> delivered >= last, "too few messages of " + subject), PATIENCE);
+        loop.run(Activity.until(() -> delivered >= last, "too few messages of " + subject), TIMEOUT);
     }
 
     void backUp() throws IOException {
@@ -308,7 +308,7 @@ final class Session {
     }
 
     private void await(String failure, Condition condition) throws IOException {
-        long deadlineAt = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineAt = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() > deadlineAt) {
                 throw new CheckFailed(failure);

@@ -2,7 +2,7 @@ package io.tidemark.cluster.seeded;
 
 import io.tidemark.cluster.seeded.Link.Direction;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.ratis.transport.Introductions;
+import io.tidemark.raft.ratis.transport.HandshakeListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -76,7 +76,7 @@ final class Network implements AutoCloseable {
 
     /** Call before the peer dials: the relay recognises it by its introduction. */
     void register(PeerId peer, int node) {
-        nodesByDigest.put(Introductions.digest(peer.toString()), node);
+        nodesByDigest.put(HandshakeListener.digest(peer.toString()), node);
     }
 
     Link link(Pair pair) {

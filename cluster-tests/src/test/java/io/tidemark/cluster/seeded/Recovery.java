@@ -1,8 +1,8 @@
 package io.tidemark.cluster.seeded;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupStatus;
@@ -149,7 +149,7 @@ final class Recovery {
                 .count();
         return 2 * voters > group.peers().size()
                 && workload.image().streams().in(group.id()).stream()
-                        .allMatch(stream -> stream.replicas().healing().isEmpty());
+                        .allMatch(stream -> stream.replicas().recovery().isEmpty());
     }
 
     private boolean isKnownToAll(PeerId peer, Wanted group) {
@@ -172,7 +172,7 @@ final class Recovery {
         }
         return image.streams().values().stream()
                 .filter(stream -> stream.replicas().isMoving()
-                        || !stream.replicas().healing().isEmpty())
+                        || !stream.replicas().recovery().isEmpty())
                 .findFirst()
                 .map(stream -> stream.config().name() + " has " + stream.replicas() + describe(stream.group()));
     }

@@ -1,6 +1,6 @@
 package io.tidemark.cluster.seeded;
 
-import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.image.MetaImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.tidemark.cluster.seeded;
 
 import io.tidemark.cluster.Trees;
-import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.node.EmbeddedNode;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.ratis.HostAccess;
 import io.tidemark.raft.ratis.RatisConfig;
 import io.tidemark.raft.ratis.RatisHost;
@@ -205,7 +205,7 @@ final class SeededNode {
     }
 
     private RatisHost openHost(
-            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer) {
+            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<SnapshotTransport> transfer) {
         network.register(config.self(), number);
         RatisHost opened = HostAccess.open(
                 config, Network.relayHost(number), store, wallClockNanos, () -> faulty(transfer.get()), disk);
@@ -213,8 +213,8 @@ final class SeededNode {
         return opened;
     }
 
-    private RangeTransfer faulty(RangeTransfer real) {
-        return new RangeTransfer() {
+    private SnapshotTransport faulty(SnapshotTransport real) {
+        return new SnapshotTransport() {
             @Override
             public List<PeerId> reachable() {
                 return transfersFail.isAhead() ? List.of() : real.reachable();

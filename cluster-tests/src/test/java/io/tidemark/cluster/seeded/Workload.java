@@ -2,8 +2,8 @@ package io.tidemark.cluster.seeded;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Message;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

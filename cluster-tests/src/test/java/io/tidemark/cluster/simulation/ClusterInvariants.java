@@ -1,14 +1,14 @@
 package io.tidemark.cluster.simulation;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.CallCodec;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.command.MetaResponse;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Outcome;
@@ -18,12 +18,12 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.SubjectFilter;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.state.ConsumerReader;
-import io.tidemark.stream.state.MessageCursor;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.read.MessageCursor;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -249,7 +249,7 @@ final class ClusterInvariants implements RaftObserver {
             return true;
         }
         long gone = stream.peers().stream()
-                .filter(peer -> lost.contains(peer) || stream.replicas().isHealing(peer))
+                .filter(peer -> lost.contains(peer) || stream.replicas().isRecovering(peer))
                 .count();
         return 2 * gone >= stream.peers().size();
     }
@@ -367,7 +367,7 @@ final class ClusterInvariants implements RaftObserver {
         if (!stream.config().equals(new StreamReader(leader.store(), stream.number()).config())) {
             return "WantedStateIsApplied: " + stream;
         }
-        for (WantedConsumer consumer : stream.consumers().values()) {
+        for (DesiredConsumer consumer : stream.consumers().values()) {
             if (new ConsumerReader(leader.store(), stream.number()).find(consumer.id()) == null) {
                 return "WantedStateIsApplied: " + consumer;
             }

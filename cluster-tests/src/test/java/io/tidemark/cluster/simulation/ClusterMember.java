@@ -3,25 +3,25 @@ package io.tidemark.cluster.simulation;
 import static io.tidemark.cluster.simulation.Timeline.MILLISECOND;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.MetaLink;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.reconcile.Reconciler;
-import io.tidemark.node.HostedStreams;
-import io.tidemark.node.InactiveRemoval;
-import io.tidemark.node.WantedStreams;
+import io.tidemark.node.backend.DesiredStreams;
+import io.tidemark.node.backend.HostedStreams;
+import io.tidemark.node.backend.InactiveConsumerRemoval;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
 import io.tidemark.stream.StreamGroups;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.model.StoreLimits;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.port.Outbox;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,15 +83,15 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         SimulatedThread thread = new SimulatedThread(node);
         SplittableRandom random = new SplittableRandom(node.timeline.between(0, Long.MAX_VALUE));
         MetaGroup meta = new MetaGroup(node.host(), this, thread, random, MetaGroup.Mode.CLUSTERED, POLICY);
-        InactiveRemoval inactive = new InactiveRemoval(meta, (account, stream, consumer) -> {});
+        InactiveConsumerRemoval inactive = new InactiveConsumerRemoval(meta, (account, stream, consumer) -> {});
         StreamGroups groups =
                 new StreamGroups(StreamReplica.runtime(node, outbox, inactive, meta::image, this::askLeader));
         Reconciler reconciler = new Reconciler(meta, node.host(), this, new HostedStreams(groups, meta), thread);
         running = new Running(meta, groups);
-        meta.watch(new WantedStreams(groups)::update);
+        meta.watch(new DesiredStreams(groups)::update);
         node.defect().watchImage(meta, node);
-        boolean isFounder = node.peer().equals(SimulatedNode.peer(node.id));
-        meta.start(META, isFounder ? StreamReplica.founders() : List.of())
+        boolean isInitialMember = node.peer().equals(SimulatedNode.peer(node.id));
+        meta.start(META, isInitialMember ? StreamReplica.initialMembers() : List.of())
                 .thenRunAsync(() -> enrol(meta, reconciler), thread);
     }
 
@@ -133,8 +133,9 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
     }
 
     private NodeEntry entry() {
-        boolean isFounder = node.peer().equals(SimulatedNode.peer(node.id));
-        Peer raft = new Peer(node.peer(), node.host().address(), isFounder ? Peer.Kind.VOTER : Peer.Kind.LISTENER);
+        boolean isInitialMember = node.peer().equals(SimulatedNode.peer(node.id));
+        Peer raft =
+                new Peer(node.peer(), node.host().address(), isInitialMember ? Peer.Kind.VOTER : Peer.Kind.LISTENER);
         return new NodeEntry(
                 node.peer().node(),
                 raft,

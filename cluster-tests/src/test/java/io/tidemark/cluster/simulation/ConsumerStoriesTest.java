@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.state.ConsumerReader;
-import io.tidemark.stream.state.ConsumerSnapshot;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,12 +27,12 @@ final class ConsumerStoriesTest {
     /** All nodes lose power, and the stream elects its leader from an image without the consumer. */
     @Test
     void anImageThatLagsDoesNotRemoveAConsumerWithItsAcks() {
-        WantedStream before = stream.wanted();
+        DesiredStream before = stream.wanted();
         stream.want(SimulatedConfigs.durable("c"));
         stream.publish("m");
         receiveAndAck();
         stream.nodes().forEach(SimulatedNode::crash);
-        WantedStream now = stream.wanted();
+        DesiredStream now = stream.wanted();
         stream.wants(before);
         stream.nodes().forEach(SimulatedNode::boot);
         stream.leader();

@@ -1,7 +1,7 @@
 package io.tidemark.cluster.simulation;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.state.MetaTables;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupHost;
@@ -21,7 +21,6 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.StreamPost;
 import io.tidemark.stream.command.ConsumerProgress;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.StreamCommand;
@@ -30,9 +29,10 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.WantedConsumers;
-import io.tidemark.stream.state.StreamTables;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.port.StreamCommandSender;
+import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -118,14 +118,14 @@ enum Defect {
 
     ABSENCE_THAT_DELETES("A node that has just started takes an image without consumers for the truth.") {
         @Override
-        List<WantedStream> wantedAtBoot(WantedStream wanted) {
+        List<DesiredStream> wantedAtBoot(DesiredStream wanted) {
             return List.of(
-                    new WantedStream(
+                    new DesiredStream(
                             wanted.streamId(),
                             wanted.account(),
                             wanted.config(),
                             wanted.createdAtNanos(),
-                            WantedConsumers.NONE,
+                            DesiredConsumers.NONE,
                             0,
                             wanted.metaRevision()),
                     wanted);
@@ -232,7 +232,7 @@ enum Defect {
         }
 
         @Override
-        StreamPost post(StreamPost real) {
+        StreamCommandSender post(StreamCommandSender real) {
             return (account, stream, command) ->
                     real.propose(account, stream, command).exceptionally(failure -> new StreamReply.Done());
         }
@@ -337,7 +337,7 @@ enum Defect {
         return real;
     }
 
-    StreamPost post(StreamPost real) {
+    StreamCommandSender post(StreamCommandSender real) {
         return real;
     }
 
@@ -345,7 +345,7 @@ enum Defect {
     void watchImage(MetaGroup meta, SimulatedNode node) {}
 
     /** The images that a node sees when it has started, in order. */
-    List<WantedStream> wantedAtBoot(WantedStream wanted) {
+    List<DesiredStream> wantedAtBoot(DesiredStream wanted) {
         return List.of(wanted);
     }
 

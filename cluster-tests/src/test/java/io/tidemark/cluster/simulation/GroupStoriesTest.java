@@ -3,9 +3,9 @@ package io.tidemark.cluster.simulation;
 import static io.tidemark.cluster.simulation.Timeline.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.command.MetaReply;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

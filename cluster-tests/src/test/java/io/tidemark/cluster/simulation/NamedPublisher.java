@@ -4,7 +4,7 @@ import static io.tidemark.cluster.simulation.Timeline.MILLISECOND;
 import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
@@ -13,7 +13,7 @@ import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NamedPublisher {
     private static final int WINDOW = 8;
     private static final long OPEN_NANOS = 600 * SECOND;
-    private static final long PATIENCE_NANOS = 3 * SECOND;
+    private static final long TIMEOUT_NANOS = 3 * SECOND;
 
     private final ClusterSimulation simulation;
     private final Timeline timeline;
@@ -91,7 +91,7 @@ final class NamedPublisher {
                         frame.stream, appended.firstSequence(), frame.payload, frame.sentAtNanos);
             }
             next();
-        } else if (timeline.nowNanos() - frame.sentAtNanos < PATIENCE_NANOS) {
+        } else if (timeline.nowNanos() - frame.sentAtNanos < TIMEOUT_NANOS) {
             timeline.after(timeline.between(20 * MILLISECOND, 100 * MILLISECOND), () -> offer(frame));
         } else {
             next();

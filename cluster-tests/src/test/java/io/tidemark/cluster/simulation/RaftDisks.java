@@ -35,17 +35,17 @@ final class RaftDisks {
     /**
      * The group's directory, made where it isn't there.
      *
-     * @param founders empty for a member that joins
+     * @param initialMembers empty for a member that joins
      */
-    RaftDisk open(GroupId group, List<Peer> founders) {
+    RaftDisk open(GroupId group, List<Peer> initialMembers) {
         RaftDisk found = held.get(group);
         if (found != null) {
             return found;
         }
-        if (!founders.isEmpty() && (ballots.containsKey(group) || !formed.add(group))) {
+        if (!initialMembers.isEmpty() && (ballots.containsKey(group) || !formed.add(group))) {
             throw new DamagedGroupException("group " + group + " was formed here before, and its log is gone");
         }
-        RaftDisk made = new RaftDisk(founders);
+        RaftDisk made = new RaftDisk(initialMembers);
         Ballot ballot = ballots.remove(group);
         if (ballot != null) {
             made.term = ballot.term;

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /** Leads a timeline from one state to the next; nothing happens by chance but small delays. */
 final class Script {
-    private static final long PATIENCE_NANOS = 60 * Timeline.SECOND;
+    private static final long TIMEOUT_NANOS = 60 * Timeline.SECOND;
 
     private final Timeline timeline;
     private final Violations violations;
@@ -19,7 +19,7 @@ final class Script {
 
     /** Lets things happen until it is so. */
     void until(String what, BooleanSupplier isSo) {
-        run(what, isSo, PATIENCE_NANOS);
+        run(what, isSo, TIMEOUT_NANOS);
     }
 
     /** Lets things happen for so long. */
@@ -29,8 +29,8 @@ final class Script {
         run("time passes", () -> timeline.nowNanos() >= end, nanos);
     }
 
-    private void run(String what, BooleanSupplier isSo, long patienceNanos) {
-        long deadline = timeline.nowNanos() + patienceNanos;
+    private void run(String what, BooleanSupplier isSo, long timeoutNanos) {
+        long deadline = timeline.nowNanos() + timeoutNanos;
         RunLoop.run(timeline, violations, () -> isSo.getAsBoolean() || timeline.nowNanos() > deadline, () -> what);
         assertThat(violations.first())
                 .as("%s, after%n%s", what, String.join("\n", timeline.tail()))

@@ -1,7 +1,7 @@
 package io.tidemark.cluster.simulation;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
+import io.tidemark.stream.port.Outbox;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -10,14 +10,14 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
-import io.tidemark.stream.state.ConsumerReader;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,9 +35,9 @@ final class ScriptedStream {
     private final StreamConfig config;
     private final SimulatedCluster cluster;
     private final List<StreamReplica> replicas = new ArrayList<>();
-    private WantedConsumers consumers = WantedConsumers.NONE;
+    private DesiredConsumers consumers = DesiredConsumers.NONE;
     private final List<String> removed = new ArrayList<>();
-    private WantedStream image;
+    private DesiredStream image;
     private long revision = 1;
     private long proposers;
 
@@ -67,23 +67,23 @@ final class ScriptedStream {
 
     // ---- what the meta group wants
 
-    private WantedStream newest() {
-        return new WantedStream("stream-id", "ACC", config, SimulatedConfigs.EPOCH, consumers, 0, revision);
+    private DesiredStream newest() {
+        return new DesiredStream("stream-id", "ACC", config, SimulatedConfigs.EPOCH, consumers, 0, revision);
     }
 
     /** What a node sees that boots now. */
-    WantedStream wanted() {
+    DesiredStream wanted() {
         return image;
     }
 
     /** From here on, nodes that boot see this image. */
-    void wants(WantedStream other) {
+    void wants(DesiredStream other) {
         image = other;
     }
 
     void want(ConsumerConfig consumer) {
         revision++;
-        consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, SimulatedConfigs.EPOCH, revision));
+        consumers = consumers.with(new DesiredConsumer(consumer.name(), consumer, SimulatedConfigs.EPOCH, revision));
         image = newest();
         tell(image);
         script.until("the consumer is there", () -> hasConsumer(consumer.name()));
@@ -96,7 +96,7 @@ final class ScriptedStream {
     }
 
     /** The running nodes get this image, some time. */
-    void tell(WantedStream newImage) {
+    void tell(DesiredStream newImage) {
         replicas.forEach(replica -> replica.learn(newImage));
     }
 

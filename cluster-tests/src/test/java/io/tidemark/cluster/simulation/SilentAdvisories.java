@@ -1,6 +1,6 @@
 package io.tidemark.cluster.simulation;
 
-import io.tidemark.stream.leader.AdvisorySink;
+import io.tidemark.stream.leader.context.AdvisorySink;
 
 /** Nobody listens to advisories here. */
 final class SilentAdvisories implements AdvisorySink {

@@ -2,10 +2,10 @@ package io.tidemark.cluster.simulation;
 
 import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

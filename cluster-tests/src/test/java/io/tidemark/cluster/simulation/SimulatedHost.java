@@ -70,11 +70,11 @@ final class SimulatedHost implements GroupHost {
         try {
             boolean isNew = !node.disks().holds(id);
             Seed seed = node.defect().bringsBelongings() ? spec.seed() : null;
-            if (isNew && seed != null && !spec.founders().isEmpty()) {
+            if (isNew && seed != null && !spec.initialMembers().isEmpty()) {
                 plant(id, seed);
             }
-            RaftDisk disk = node.disks().open(id, spec.founders());
-            if (isNew && !spec.founders().isEmpty()) {
+            RaftDisk disk = node.disks().open(id, spec.initialMembers());
+            if (isNew && !spec.initialMembers().isEmpty()) {
                 node.observer().formed(node, id);
             }
             boolean isEmpty =

@@ -4,10 +4,10 @@ import static io.tidemark.cluster.simulation.Timeline.MILLISECOND;
 import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 final class SimulatedOperator {
     private static final String ACCOUNT = "ACC";
     private static final List<String> NAMES = List.of("A", "B", "C");
-    private static final long PATIENCE_NANOS = 12 * SECOND;
+    private static final long TIMEOUT_NANOS = 12 * SECOND;
 
     private final ClusterSimulation simulation;
     private final Timeline timeline;
@@ -51,7 +51,7 @@ final class SimulatedOperator {
             return;
         }
         int turn = ++asked;
-        timeline.after(PATIENCE_NANOS, () -> over(turn));
+        timeline.after(TIMEOUT_NANOS, () -> over(turn));
         String name = NAMES.get(timeline.below(NAMES.size()));
         boolean isThere = meta.image().stream(ACCOUNT, name).isPresent();
         if (isThere && timeline.chance(60)) {
@@ -83,7 +83,7 @@ final class SimulatedOperator {
                 .createStream(ACCOUNT, SimulatedConfigs.stream(name, replicas), -1)
                 .whenComplete((reply, failure) -> {
                     if (reply instanceof MetaReply.Put put) {
-                        describe(put, timeline.nowNanos() + PATIENCE_NANOS);
+                        describe(put, timeline.nowNanos() + TIMEOUT_NANOS);
                     }
                     over(turn);
                 });

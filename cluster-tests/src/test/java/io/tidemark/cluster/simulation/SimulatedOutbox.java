@@ -1,7 +1,7 @@
 package io.tidemark.cluster.simulation;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
+import io.tidemark.stream.port.Outbox;
 import org.jspecify.annotations.Nullable;
 
 /** A node's way to the clients: over the network, to the one whose inbox it is. */

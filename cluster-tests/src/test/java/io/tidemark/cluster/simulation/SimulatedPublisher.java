@@ -13,7 +13,7 @@ import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

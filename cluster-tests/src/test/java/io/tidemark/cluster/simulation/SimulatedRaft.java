@@ -22,7 +22,7 @@ import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
-import io.tidemark.raft.ratis.TermRounds;
+import io.tidemark.raft.ratis.proposal.ReadIndex;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
@@ -125,7 +125,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     private final ArrayDeque<Draft<R>> drafts = new ArrayDeque<>();
     private final IdentityHashMap<LogEntry, Draft<R>> own = new IdentityHashMap<>();
     private List<Proposal<R>> proposals = new ArrayList<>();
-    private final TermRounds rounds = new TermRounds(new Voters());
+    private final ReadIndex rounds = new ReadIndex(new Voters());
     private Role role = Role.FOLLOWER;
     private @Nullable PeerId leader;
     private long electionAtNanos;
@@ -242,7 +242,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     }
 
     /** Whom a leader asks whether it still leads. */
-    private final class Voters implements TermRounds.Electorate {
+    private final class Voters implements ReadIndex.Electorate {
         @Override
         public PeerId self() {
             return self;

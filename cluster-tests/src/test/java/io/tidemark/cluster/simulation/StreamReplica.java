@@ -1,22 +1,22 @@
 package io.tidemark.cluster.simulation;
 
 import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.sourcing.NamedStreams;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.node.NamedStreams;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Peer;
 import io.tidemark.stream.GroupRuntime;
-import io.tidemark.stream.InactiveConsumers;
-import io.tidemark.stream.Outbox;
 import io.tidemark.stream.StreamGroups;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.leader.WantedStream;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.port.InactiveConsumers;
+import io.tidemark.stream.port.Outbox;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,11 +32,11 @@ final class StreamReplica implements Program, StreamHost {
     private final SimulatedNode node;
     private final Outbox outbox;
     private final InactiveConsumers inactive;
-    private final Supplier<WantedStream> wanted;
+    private final Supplier<DesiredStream> wanted;
     private @Nullable StreamGroups groups;
 
     /** @param wanted what the meta group wants, as of a boot */
-    StreamReplica(SimulatedNode node, Outbox outbox, InactiveConsumers inactive, Supplier<WantedStream> wanted) {
+    StreamReplica(SimulatedNode node, Outbox outbox, InactiveConsumers inactive, Supplier<DesiredStream> wanted) {
         this.node = node;
         this.outbox = outbox;
         this.inactive = inactive;
@@ -44,7 +44,7 @@ final class StreamReplica implements Program, StreamHost {
     }
 
     /** Where every node has a replica. */
-    static List<Peer> founders() {
+    static List<Peer> initialMembers() {
         return IntStream.range(0, SimulatedCluster.NODES)
                 .mapToObj(id -> new Peer(SimulatedNode.peer(id), "n" + id + ":7222", Peer.Kind.VOTER))
                 .toList();
@@ -60,12 +60,12 @@ final class StreamReplica implements Program, StreamHost {
                 request -> CompletableFuture.failedFuture(new IllegalStateException("no other streams"))));
         groups = hosted;
         GroupSpec<StreamEntry, StreamReply, StreamEffect> spec =
-                hosted.spec(GROUP, "simulated", founders(), Set.of(STREAM));
+                hosted.spec(GROUP, "simulated", initialMembers(), Set.of(STREAM));
         Group<StreamEntry, StreamReply> started = node.host()
                 .startNow(new GroupSpec<>(
                         spec.id(),
                         spec.name(),
-                        spec.founders(),
+                        spec.initialMembers(),
                         node.defect().machine(FailingMachine.on(node), node),
                         node.defect().listener(spec.listener())));
         Group<StreamEntry, StreamReply> seen = node.defect().group(started);
@@ -103,10 +103,10 @@ final class StreamReplica implements Program, StreamHost {
     }
 
     /** The meta group's wish arrives, some time. */
-    void learn(WantedStream newWanted) {
+    void learn(DesiredStream newWanted) {
         node.later(node.timeline.between(0, Timeline.SECOND), () -> {
             if (groups != null) {
-                groups.wanted(GROUP, STREAM, newWanted);
+                groups.desired(GROUP, STREAM, newWanted);
             }
         });
     }

@@ -2,12 +2,12 @@ package io.tidemark.cluster.simulation;
 
 import static io.tidemark.cluster.simulation.Timeline.SECOND;
 
-import io.tidemark.stream.leader.WantedStream;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class StreamSimulation implements Simulation {
     private final List<StreamReplica> replicas = new ArrayList<>();
     private final List<SimulatedPublisher> publishers = new ArrayList<>();
     private final List<SimulatedConsumer> consumers = new ArrayList<>();
-    private WantedConsumers wantedConsumers = WantedConsumers.NONE;
+    private DesiredConsumers wantedConsumers = DesiredConsumers.NONE;
     private final StreamConfig config;
     private final Faults faults;
     private long revision;
@@ -110,13 +110,13 @@ final class StreamSimulation implements Simulation {
     private void want(ConsumerConfig consumer) {
         revision++;
         wantedConsumers =
-                wantedConsumers.with(new WantedConsumer(consumer.name(), consumer, SimulatedConfigs.EPOCH, revision));
-        WantedStream wanted = wanted();
+                wantedConsumers.with(new DesiredConsumer(consumer.name(), consumer, SimulatedConfigs.EPOCH, revision));
+        DesiredStream wanted = wanted();
         replicas.forEach(replica -> replica.learn(wanted));
     }
 
-    WantedStream wanted() {
-        return new WantedStream("stream-id", "ACC", config, SimulatedConfigs.EPOCH, wantedConsumers, 0, revision);
+    DesiredStream wanted() {
+        return new DesiredStream("stream-id", "ACC", config, SimulatedConfigs.EPOCH, wantedConsumers, 0, revision);
     }
 
     // ---- clients

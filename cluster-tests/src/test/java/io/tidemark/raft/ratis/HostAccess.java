@@ -1,7 +1,8 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.SnapshotTransport;
+import io.tidemark.raft.ratis.disk.Disk;
 import io.tidemark.storage.Store;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -29,7 +30,7 @@ public final class HostAccess {
             String advertisedHost,
             Store store,
             LongSupplier wallClockNanos,
-            Supplier<RangeTransfer> transfer,
+            Supplier<SnapshotTransport> transfer,
             DiskFaults faults) {
         RatisConfig advertised = new RatisConfig(
                 config.directory(),

@@ -1,26 +1,26 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.ClientLimits;
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.Entry;
-import io.tidemark.node.config.ConfigValue.MapValue;
-import io.tidemark.node.config.Draft.AccountDraft;
-import io.tidemark.node.config.Draft.UserDraft;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.node.config.ConfigDraft.AccountDraft;
+import io.tidemark.node.config.ConfigDraft.UserDraft;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Account;
+import io.tidemark.node.config.syntax.ConfigValue.Entry;
+import io.tidemark.node.config.syntax.ConfigValue.MapValue;
 import java.util.List;
 
 /** The {@code accounts} block. */
 final class AccountKeys {
     private AccountKeys() {}
 
-    static Block<AccountDraft> block() {
-        return new Block<>(
+    static ConfigSection<AccountDraft> block() {
+        return new ConfigSection<>(
                 "accounts",
                 List.of(
                         used("users", "", "The account's users.", (draft, value) -> {
@@ -64,7 +64,7 @@ final class AccountKeys {
                         refused("msg_trace/trace_dest")));
     }
 
-    static void read(Draft draft, Cell cell) {
+    static void read(ConfigDraft draft, Cell cell) {
         if (!(cell.value() instanceof MapValue map)) {
             for (Cell name : cell.list()) {
                 draft.accounts.add(new Account(
@@ -105,7 +105,7 @@ final class AccountKeys {
 
     private static ClientLimits connections(Cell cell) {
         ConnectionsDraft limits = new ConnectionsDraft();
-        new Block<ConnectionsDraft>(
+        new ConfigSection<ConnectionsDraft>(
                         "accounts.limits",
                         List.of(
                                 used(
@@ -146,7 +146,7 @@ final class AccountKeys {
         }
         account.jetStream = true;
         LimitsDraft limits = new LimitsDraft();
-        new Block<LimitsDraft>(
+        new ConfigSection<LimitsDraft>(
                         "accounts.jetstream",
                         List.of(
                                 used(

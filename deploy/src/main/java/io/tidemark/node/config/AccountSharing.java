@@ -1,16 +1,17 @@
 package io.tidemark.node.config;
 
 import io.tidemark.gateway.access.AccountOutline;
-import io.tidemark.gateway.subject.AccountWays;
-import io.tidemark.gateway.subject.AccountWays.Way;
-import io.tidemark.gateway.subject.Crossing;
-import io.tidemark.gateway.subject.Crossing.Answers;
+import io.tidemark.gateway.subject.AccountImports;
+import io.tidemark.gateway.subject.AccountImports.Way;
 import io.tidemark.gateway.subject.SubjectMappings;
-import io.tidemark.node.config.Draft.AccountDraft;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.interest.SubjectImport.Answers;
+import io.tidemark.node.config.ConfigDraft.AccountDraft;
 import io.tidemark.node.config.SharingKeys.ExportDraft;
 import io.tidemark.node.config.SharingKeys.ImportDraft;
 import io.tidemark.node.config.SharingKeys.SourceDraft;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ final class AccountSharing {
     }
 
     /** Throws {@link ConfigException} for an import that nobody exports to the account. */
-    static AccountWays of(Map<String, AccountDraft> accounts, SubjectMappings ofDefaultAccount) {
+    static AccountImports of(Map<String, AccountDraft> accounts, SubjectMappings ofDefaultAccount) {
         AccountSharing sharing = new AccountSharing(accounts);
         Map<String, SubjectMappings> mappings = new HashMap<>();
         mappings.put("$G", ofDefaultAccount);
@@ -34,7 +35,7 @@ final class AccountSharing {
             mappings.put(name, account.mappings);
             account.imports.forEach(wanted -> sharing.add(name, wanted));
         });
-        return new AccountWays(sharing.ways, mappings);
+        return new AccountImports(sharing.ways, mappings);
     }
 
     static AccountOutline outline(AccountDraft account) {
@@ -83,7 +84,9 @@ final class AccountSharing {
         export("stream", account, source);
         String to = local(wanted, source);
         ways.add(new Way(
-                source.account, source.subject, new Crossing(account, Crossing.mapper(source.subject, to), null)));
+                source.account,
+                source.subject,
+                new SubjectImport(account, SubjectImport.mapper(source.subject, to), null)));
     }
 
     private void addService(String account, ImportDraft wanted, SourceDraft source) {
@@ -92,9 +95,9 @@ final class AccountSharing {
         ways.add(new Way(
                 account,
                 here,
-                new Crossing(
+                new SubjectImport(
                         source.account,
-                        Crossing.mapper(here, source.subject),
+                        SubjectImport.mapper(here, source.subject),
                         new Answers(!export.responseType.equals("Singleton"), export.threshold))));
     }
 

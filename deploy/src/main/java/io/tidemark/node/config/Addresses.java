@@ -1,8 +1,8 @@
 package io.tidemark.node.config;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.NumberValue;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
+import io.tidemark.node.config.syntax.ConfigValue.NumberValue;
 import io.tidemark.raft.ClusterSecret.Credentials;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.gateway.access.Nkeys;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.NumberValue;
-import io.tidemark.node.config.Draft.UserDraft;
+import io.tidemark.gateway.access.key.Nkeys;
+import io.tidemark.node.config.ConfigDraft.UserDraft;
+import io.tidemark.node.config.ConfigSection.Cell;
+import io.tidemark.node.config.syntax.ConfigValue.NumberValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +20,8 @@ final class AuthorizationKeys {
 
     private AuthorizationKeys() {}
 
-    static Block<Draft> block() {
-        return new Block<>(
+    static ConfigSection<ConfigDraft> block() {
+        return new ConfigSection<>(
                 "authorization",
                 List.of(
                         used("user/username", "", "The single user.", (draft, value) -> draft.user = value.word()),
@@ -55,8 +55,8 @@ final class AuthorizationKeys {
                         refused("proxy_required")));
     }
 
-    static Block<UserDraft> users() {
-        return new Block<>(
+    static ConfigSection<UserDraft> users() {
+        return new ConfigSection<>(
                 "users",
                 List.of(
                         used("user/username", "", "The name.", (draft, value) -> draft.name = value.word()),
@@ -84,9 +84,9 @@ final class AuthorizationKeys {
     }
 
     /** The {@code http_authorization} block. */
-    static NodeConfig.DoorUsers monitoring(Cell cell) {
-        Draft given = new Draft();
-        new Block<Draft>(
+    static NodeConfig.ListenerUsers monitoring(Cell cell) {
+        ConfigDraft given = new ConfigDraft();
+        new ConfigSection<ConfigDraft>(
                         "http_authorization",
                         List.of(
                                 used("user/username", "", "", (draft, value) -> draft.user = value.word()),
@@ -96,7 +96,7 @@ final class AuthorizationKeys {
         if (given.user.isEmpty() != given.password.isEmpty() || given.user.isEmpty() == given.token.isEmpty()) {
             throw cell.problems().at(cell.place(), "http_authorization needs either a user and a password, or a token");
         }
-        return new NodeConfig.DoorUsers(given.user, given.password, given.token, "");
+        return new NodeConfig.ListenerUsers(given.user, given.password, given.token, "");
     }
 
     static UserDraft user(Cell cell) {
@@ -114,7 +114,7 @@ final class AuthorizationKeys {
         return user;
     }
 
-    static void add(Draft draft, UserDraft user, String account, Cell where) {
+    static void add(ConfigDraft draft, UserDraft user, String account, Cell where) {
         for (UserDraft present : draft.users) {
             if (present.name.equals(user.name)) {
                 throw where.problems().at(where.place(), "Duplicate user \"" + user.name + "\" detected");

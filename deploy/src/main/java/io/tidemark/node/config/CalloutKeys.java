@@ -1,10 +1,10 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.used;
 
 import io.tidemark.gateway.access.Callout;
-import io.tidemark.gateway.access.Nkeys;
-import io.tidemark.node.config.Block.Cell;
+import io.tidemark.gateway.access.key.Nkeys;
+import io.tidemark.node.config.ConfigSection.Cell;
 import java.util.List;
 import java.util.Set;
 
@@ -21,8 +21,8 @@ final class CalloutKeys {
         List<String> accounts = List.of();
     }
 
-    static Block<CalloutDraft> block() {
-        return new Block<>(
+    static ConfigSection<CalloutDraft> block() {
+        return new ConfigSection<>(
                 "authorization.auth_callout",
                 List.of(
                         used(

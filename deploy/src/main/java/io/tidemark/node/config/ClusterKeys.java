@@ -1,11 +1,11 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.Draft.ClusterDraft;
+import io.tidemark.node.config.ConfigDraft.ClusterDraft;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
 import java.util.List;
 
@@ -14,8 +14,8 @@ final class ClusterKeys {
     private ClusterKeys() {}
 
     /** The {@code cluster} block. */
-    static Block<ClusterDraft> block() {
-        return new Block<>(
+    static ConfigSection<ClusterDraft> block() {
+        return new ConfigSection<>(
                 "cluster",
                 List.of(
                         used("name", "", "The cluster's name; required.", (draft, value) -> {
@@ -61,8 +61,8 @@ final class ClusterKeys {
                                 "Port of replication; drawn once where the port is random.",
                                 (draft, value) -> draft.raftPort = value.count()),
                         used("founders", "", "Names of the nodes that found the cluster.", (draft, value) -> {
-                            for (Cell founder : value.list()) {
-                                draft.founders.add(founder.word());
+                            for (Cell initialMember : value.list()) {
+                                draft.initialMembers.add(initialMember.word());
                             }
                         }),
                         ignored("connect_retries", ""),
@@ -89,8 +89,8 @@ final class ClusterKeys {
     }
 
     /** The {@code authorization} block in it. */
-    static Block<ClusterDraft> authorization() {
-        return new Block<>(
+    static ConfigSection<ClusterDraft> authorization() {
+        return new ConfigSection<>(
                 "cluster.authorization",
                 List.of(
                         used(

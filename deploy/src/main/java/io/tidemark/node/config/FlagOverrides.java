@@ -1,7 +1,9 @@
 package io.tidemark.node.config;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.TextValue;
+import io.tidemark.node.config.ConfigSection.Cell;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue;
+import io.tidemark.node.config.syntax.ConfigValue.TextValue;
 import io.tidemark.raft.ClusterSecret.Credentials;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -16,7 +18,7 @@ final class FlagOverrides {
         this.problems = problems;
     }
 
-    void apply(Draft draft) {
+    void apply(ConfigDraft draft) {
         refuse("s", "r", "profile");
         ignore("log_size_limit", "max_traced_msg_len", "connect_retries");
         server(draft);
@@ -34,7 +36,7 @@ final class FlagOverrides {
         problems.check();
     }
 
-    private void server(Draft draft) {
+    private void server(ConfigDraft draft) {
         text("a", value -> draft.host = value);
         text("p", value -> draft.port = Integer.parseInt(value) == 0 ? 4222 : Integer.parseInt(value));
         text("n", value -> draft.serverName = value);
@@ -48,7 +50,7 @@ final class FlagOverrides {
         text("ports_file_dir", value -> draft.portsDirectory = Path.of(value));
     }
 
-    private void encryption(Draft draft) {
+    private void encryption(ConfigDraft draft) {
         if (flags.has("tls") || flags.has("tlsverify")) {
             draft.tls().verify |= flags.has("tlsverify");
         }
@@ -57,7 +59,7 @@ final class FlagOverrides {
         text("tlscacert", value -> draft.tls().authorities = Path.of(value));
     }
 
-    private void log(Draft draft) {
+    private void log(ConfigDraft draft) {
         text("l", value -> draft.logFile = Path.of(value));
         text("T", value -> draft.logTime = Boolean.parseBoolean(value));
         text("logtime_utc", value -> draft.logUtc = Boolean.parseBoolean(value));
@@ -65,7 +67,7 @@ final class FlagOverrides {
         draft.trace |= flags.has("V") || flags.has("VV") || flags.has("DV") || flags.has("DVV");
     }
 
-    private void credentials(Draft draft) {
+    private void credentials(ConfigDraft draft) {
         if (flags.given("user") || flags.given("auth")) {
             draft.users.clear();
             draft.usersGiven = false;
@@ -83,7 +85,7 @@ final class FlagOverrides {
         });
     }
 
-    private void cluster(Draft draft) {
+    private void cluster(ConfigDraft draft) {
         text("cluster", value -> {
             String address = value.replaceFirst("^[a-z-]+://", "").replaceFirst("^[^@]*@", "");
             draft.cluster().listen = Addresses.parse(cell("cluster", value), address, "0.0.0.0");

@@ -1,14 +1,15 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.BoolValue;
-import io.tidemark.node.config.ConfigValue.MapValue;
-import io.tidemark.node.config.ConfigValue.TextValue;
-import io.tidemark.node.config.Draft.JetStreamDraft;
+import io.tidemark.node.config.ConfigDraft.JetStreamDraft;
+import io.tidemark.node.config.ConfigSection.Cell;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue.BoolValue;
+import io.tidemark.node.config.syntax.ConfigValue.MapValue;
+import io.tidemark.node.config.syntax.ConfigValue.TextValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +19,8 @@ final class JetStreamKeys {
     private JetStreamKeys() {}
 
     /** The {@code jetstream} block. */
-    static Block<JetStreamDraft> block() {
-        return new Block<>(
+    static ConfigSection<JetStreamDraft> block() {
+        return new ConfigSection<>(
                 "jetstream",
                 List.of(
                         used(
@@ -91,8 +92,8 @@ final class JetStreamKeys {
     }
 
     /** The {@code jetstream.limits} block. */
-    static Block<JetStreamDraft> limits() {
-        return new Block<>(
+    static ConfigSection<JetStreamDraft> limits() {
+        return new ConfigSection<>(
                 "jetstream.limits",
                 List.of(
                         used(

@@ -1,12 +1,12 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
 import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.Draft.UserDraft;
+import io.tidemark.node.config.ConfigDraft.UserDraft;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
@@ -61,8 +61,8 @@ final class LeafNodeKeys {
         }
     }
 
-    static Block<LeafNodesDraft> block() {
-        return new Block<>(
+    static ConfigSection<LeafNodesDraft> block() {
+        return new ConfigSection<>(
                 "leafnodes",
                 List.of(
                         used(
@@ -121,8 +121,8 @@ final class LeafNodeKeys {
         }
     }
 
-    private static Block<LeafNodesDraft> authorization() {
-        return new Block<>(
+    private static ConfigSection<LeafNodesDraft> authorization() {
+        return new ConfigSection<>(
                 "leafnodes.authorization",
                 List.of(
                         used("user/username", "", "", (draft, value) -> draft.user = value.word()),
@@ -140,7 +140,7 @@ final class LeafNodeKeys {
 
     private static UserDraft user(Cell cell) {
         UserDraft user = new UserDraft();
-        new Block<UserDraft>(
+        new ConfigSection<UserDraft>(
                         "leafnodes.authorization.users",
                         List.of(
                                 used("user/username", "", "", (draft, value) -> draft.name = value.word()),

@@ -3,12 +3,12 @@ package io.tidemark.node.config;
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
-import io.tidemark.gateway.access.TokenDirectory;
-import io.tidemark.gateway.door.TlsSettings;
-import io.tidemark.gateway.door.WebSocketSettings;
-import io.tidemark.gateway.json.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.access.resolver.DirectoryJwtResolver;
+import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.listener.TlsSettings;
+import io.tidemark.gateway.listener.WebSocketSettings;
 import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.gateway.subject.AccountWays;
+import io.tidemark.gateway.subject.AccountImports;
 import io.tidemark.raft.ClusterSecret.Credentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public record NodeConfig(
         @Nullable LeafNodes leafNodes,
         @Nullable Listen monitor,
         String monitorBasePath,
-        DoorUsers monitorUsers,
+        ListenerUsers monitorUsers,
         Logging logging,
         Files files,
         Limits limits,
@@ -71,7 +71,11 @@ public record NodeConfig(
      * @param users who may come in there
      */
     public record WebSocket(
-            Listen listen, String advertise, @Nullable TlsSettings tls, WebSocketSettings settings, DoorUsers users) {}
+            Listen listen,
+            String advertise,
+            @Nullable TlsSettings tls,
+            WebSocketSettings settings,
+            ListenerUsers users) {}
 
     /**
      * Leaf nodes, and hubs.
@@ -109,7 +113,7 @@ public record NodeConfig(
      *
      * @param noAuthUser one of the configured users: whoever shows no credentials
      */
-    public record DoorUsers(String user, String password, String token, String noAuthUser) {
+    public record ListenerUsers(String user, String password, String token, String noAuthUser) {
         public boolean areOthers() {
             return !user.isEmpty() || !token.isEmpty() || !noAuthUser.isEmpty();
         }
@@ -158,7 +162,7 @@ public record NodeConfig(
      * @param noAuthUser empty where there is none
      * @param systemAccount the name of the system account
      * @param given there is an authorization block
-     * @param ways between accounts
+     * @param imports between accounts
      * @param callout null where nobody is asked who may come in
      */
     public record Authorization(
@@ -169,7 +173,7 @@ public record NodeConfig(
             String noAuthUser,
             String systemAccount,
             boolean given,
-            AccountWays ways,
+            AccountImports imports,
             @Nullable Callout callout) {
         public Authorization {
             users = List.copyOf(users);
@@ -256,8 +260,8 @@ public record NodeConfig(
     }
 
     /** Where accounts' JWTs are found, beside those of the configuration: {@code place} is a URL or a directory. */
-    public record Resolver(Kind kind, String place, boolean allowDelete, TokenDirectory.Bounds bounds) {
-        public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false, TokenDirectory.Bounds.NONE);
+    public record Resolver(Kind kind, String place, boolean allowDelete, DirectoryJwtResolver.Bounds bounds) {
+        public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false, DirectoryJwtResolver.Bounds.NONE);
 
         /** The ways to find them. */
         public enum Kind {
@@ -335,7 +339,7 @@ public record NodeConfig(
      * @param routes host:port of other nodes' route listeners
      * @param advertise host:port that others reach the route listener at; empty for the listen address
      * @param raftPort 0 means the route port + 1000, or a drawn one where that is random
-     * @param founders names of the nodes that found the cluster; empty: as many as the routes name
+     * @param initialMembers names of the nodes that found the cluster; empty: as many as the routes name
      * @param tls for links between nodes; null: in the clear
      * @param credentials what another node may prove that it knows, one of them
      */
@@ -345,13 +349,13 @@ public record NodeConfig(
             String advertise,
             List<String> routes,
             int raftPort,
-            List<String> founders,
+            List<String> initialMembers,
             boolean advertiseClients,
             List<Credentials> credentials,
             @Nullable TlsSettings tls) {
         public Cluster {
             routes = List.copyOf(routes);
-            founders = List.copyOf(founders);
+            initialMembers = List.copyOf(initialMembers);
             credentials = List.copyOf(credentials);
         }
 

@@ -1,10 +1,11 @@
 package io.tidemark.node.config;
 
-import io.tidemark.gateway.access.TrustedOperators;
-import io.tidemark.node.config.Draft.ClusterDraft;
-import io.tidemark.node.config.Draft.UserDraft;
+import io.tidemark.gateway.access.jwt.TrustedOperators;
+import io.tidemark.node.config.ConfigDraft.ClusterDraft;
+import io.tidemark.node.config.ConfigDraft.UserDraft;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.NodeConfig.User;
+import io.tidemark.node.config.syntax.ConfigFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,11 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a configuration file and a command line into a {@link NodeConfig}: the blocks' rows fill in a {@link Draft}, flags
+ * Turns a configuration file and a command line into a {@link NodeConfig}: the blocks' rows fill in a {@link ConfigDraft}, flags
  * override them, and what is missing gets its default.
  */
 final class NodeConfigReader {
-    private final Draft draft = new Draft();
+    private final ConfigDraft draft = new ConfigDraft();
 
     private NodeConfigReader() {}
 
@@ -51,7 +52,7 @@ final class NodeConfigReader {
     }
 
     /** The blocks of the file, for the documentation. */
-    static List<Block<?>> blocks() {
+    static List<ConfigSection<?>> blocks() {
         return List.of(
                 ServerKeys.block(),
                 AuthorizationKeys.block(),
@@ -107,18 +108,18 @@ final class NodeConfigReader {
 
     /** Zero means the default, as with nats-server; a payload without a limit of its own has that of what may wait. */
     private NodeConfig.Limits limits() {
-        long maxPending = draft.maxPending > 0 ? draft.maxPending : Draft.MAX_PENDING;
-        long maxPayload = draft.maxPayload < 0 ? Math.min(maxPending, Draft.MAX_PENDING) : draft.maxPayload;
+        long maxPending = draft.maxPending > 0 ? draft.maxPending : ConfigDraft.MAX_PENDING;
+        long maxPayload = draft.maxPayload < 0 ? Math.min(maxPending, ConfigDraft.MAX_PENDING) : draft.maxPayload;
         return new NodeConfig.Limits(
-                draft.maxControlLine > 0 ? draft.maxControlLine : Draft.MAX_CONTROL_LINE,
-                maxPayload == 0 ? Draft.MAX_PAYLOAD : (int) maxPayload,
+                draft.maxControlLine > 0 ? draft.maxControlLine : ConfigDraft.MAX_CONTROL_LINE,
+                maxPayload == 0 ? ConfigDraft.MAX_PAYLOAD : (int) maxPayload,
                 maxPending,
                 draft.maxConnections,
                 draft.maxSubscriptions,
                 draft.maxSubTokens,
-                positive(draft.pingInterval, Draft.PING_INTERVAL),
-                draft.pingMax > 0 ? draft.pingMax : Draft.PING_MAX,
-                positive(draft.writeDeadline, Draft.WRITE_DEADLINE),
+                positive(draft.pingInterval, ConfigDraft.PING_INTERVAL),
+                draft.pingMax > 0 ? draft.pingMax : ConfigDraft.PING_MAX,
+                positive(draft.writeDeadline, ConfigDraft.WRITE_DEADLINE),
                 draft.lameDuckDuration,
                 draft.lameDuckGrace);
     }
@@ -137,7 +138,7 @@ final class NodeConfigReader {
         }
         draft.users.forEach(user -> users.add(user(user, draft.defaultPermissions)));
         return new NodeConfig.Authorization(
-                positive(draft.authTimeout, Draft.AUTH_TIMEOUT),
+                positive(draft.authTimeout, ConfigDraft.AUTH_TIMEOUT),
                 draft.token,
                 users,
                 draft.accounts,
@@ -197,7 +198,7 @@ final class NodeConfigReader {
                 cluster.advertise,
                 cluster.routes,
                 cluster.raftPort,
-                cluster.founders,
+                cluster.initialMembers,
                 cluster.advertiseClients,
                 cluster.credentials(),
                 cluster.tls == null ? null : cluster.tls.settings());

@@ -1,16 +1,17 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.gateway.access.Nkeys;
-import io.tidemark.gateway.access.SignedUsers;
-import io.tidemark.gateway.access.TokenDirectory;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.Entry;
-import io.tidemark.node.config.ConfigValue.MapValue;
+import io.tidemark.gateway.access.jwt.JwtAuthenticator;
+import io.tidemark.gateway.access.key.Nkeys;
+import io.tidemark.gateway.access.resolver.DirectoryJwtResolver;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Resolver;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue.Entry;
+import io.tidemark.node.config.syntax.ConfigValue.MapValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,10 @@ final class OperatorKeys {
         Matcher url = URL.matcher(text);
         if (url.matches()) {
             return new Resolver(
-                    Resolver.Kind.URL, url.group(1).replaceAll("^[\"']|[\"']$", ""), false, TokenDirectory.Bounds.NONE);
+                    Resolver.Kind.URL,
+                    url.group(1).replaceAll("^[\"']|[\"']$", ""),
+                    false,
+                    DirectoryJwtResolver.Bounds.NONE);
         } else if (text.toUpperCase(Locale.ROOT).matches("MEM(ORY)?")) {
             return Resolver.MEMORY;
         }
@@ -77,7 +81,7 @@ final class OperatorKeys {
 
     private static Resolver directory(Cell cell) {
         ResolverDraft draft = new ResolverDraft();
-        new Block<ResolverDraft>(
+        new ConfigSection<ResolverDraft>(
                         "resolver",
                         List.of(
                                 used("type", "", "", (parts, value) -> parts.type = value.word()),
@@ -97,15 +101,15 @@ final class OperatorKeys {
         if (draft.directory.isEmpty()) {
             throw cell.problems().at(cell.place(), "dir has no value and needs to point to a directory");
         }
-        TokenDirectory.Bounds bounds = new TokenDirectory.Bounds(draft.limit, draft.ttl);
-        if (!isCache && !bounds.equals(TokenDirectory.Bounds.NONE)) {
+        DirectoryJwtResolver.Bounds bounds = new DirectoryJwtResolver.Bounds(draft.limit, draft.ttl);
+        if (!isCache && !bounds.equals(DirectoryJwtResolver.Bounds.NONE)) {
             cell.problems().warn("\"limit\" and \"ttl\" have no effect on a full resolver");
         }
         return new Resolver(
                 isCache ? Resolver.Kind.CACHE : Resolver.Kind.DIRECTORY,
                 draft.directory,
                 isCache || draft.allowDelete,
-                isCache ? bounds : TokenDirectory.Bounds.NONE);
+                isCache ? bounds : DirectoryJwtResolver.Bounds.NONE);
     }
 
     static Set<String> accounts(Cell cell) {
@@ -124,7 +128,7 @@ final class OperatorKeys {
     }
 
     static String sentinel(Cell cell) {
-        if (!SignedUsers.isForAnybody(cell.word())) {
+        if (!JwtAuthenticator.isForAnybody(cell.word())) {
             throw cell.problems().at(cell.place(), "default sentinel must be the JWT of a bearer");
         }
         return cell.word();

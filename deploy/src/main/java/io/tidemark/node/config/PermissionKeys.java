@@ -1,14 +1,15 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.BoolValue;
-import io.tidemark.node.config.ConfigValue.MapValue;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Permissions;
 import io.tidemark.node.config.NodeConfig.Responses;
 import io.tidemark.node.config.NodeConfig.SubjectPermission;
-import io.tidemark.stream.model.Subject;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue.BoolValue;
+import io.tidemark.node.config.syntax.ConfigValue.MapValue;
+import io.tidemark.stream.model.subject.Subject;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class PermissionKeys {
 
     static Permissions read(Cell cell) {
         PermissionsDraft draft = new PermissionsDraft();
-        new Block<PermissionsDraft>(
+        new ConfigSection<PermissionsDraft>(
                         "permissions",
                         List.of(
                                 used("publish/pub/import", "", "", (parts, value) -> parts.publish = subjects(value)),
@@ -72,7 +73,7 @@ final class PermissionKeys {
             return new SubjectPermission(allowed(cell), List.of());
         }
         SubjectsDraft draft = new SubjectsDraft();
-        new Block<SubjectsDraft>(
+        new ConfigSection<SubjectsDraft>(
                         "permissions",
                         List.of(
                                 used("allow", "", "", (parts, value) -> parts.allow = allowed(value)),
@@ -103,7 +104,7 @@ final class PermissionKeys {
             return bool.value() ? DEFAULT_RESPONSES : null;
         }
         ResponsesDraft draft = new ResponsesDraft();
-        new Block<ResponsesDraft>(
+        new ConfigSection<ResponsesDraft>(
                         "allow_responses",
                         List.of(
                                 used(

@@ -1,6 +1,7 @@
 package io.tidemark.node.config;
 
-import io.tidemark.node.config.ConfigValue.Place;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue.Place;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +40,7 @@ final class Problems {
         return new Noted(message);
     }
 
-    Noted wrongType(Block.Cell cell, String wanted) {
+    Noted wrongType(ConfigSection.Cell cell, String wanted) {
         return at(
                 cell.place(),
                 "interface conversion: interface {} is " + cell.value().typeName() + ", not " + wanted);

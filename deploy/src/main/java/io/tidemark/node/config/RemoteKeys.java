@@ -1,16 +1,16 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.gateway.access.HubLogin;
-import io.tidemark.gateway.access.SigningKey;
-import io.tidemark.gateway.door.HubTls;
-import io.tidemark.gateway.door.TlsException;
+import io.tidemark.gateway.access.key.HubCredentials;
+import io.tidemark.gateway.access.key.SigningKey;
+import io.tidemark.gateway.listener.HubTls;
+import io.tidemark.gateway.listener.TlsException;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.gateway.session.LeafRemote.Hub;
-import io.tidemark.node.config.Block.Cell;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.LeafNodeKeys.LeafNodesDraft;
 import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Listen;
@@ -30,7 +30,7 @@ final class RemoteKeys {
     private static final class RemoteDraft {
         final List<Hub> hubs = new ArrayList<>();
         String account = "$G";
-        HubLogin login = new HubLogin("", "", "", null);
+        HubCredentials login = new HubCredentials("", "", "", null);
 
         @Nullable
         HubFiles files;
@@ -56,7 +56,7 @@ final class RemoteKeys {
     /** Adds the hub to those of the block. */
     static void read(Cell cell, LeafNodesDraft leafNodes) {
         RemoteDraft draft = new RemoteDraft();
-        new Block<RemoteDraft>(
+        new ConfigSection<RemoteDraft>(
                         "leafnodes.remotes",
                         List.of(
                                 used("url/urls", "", "", (parts, value) -> {
@@ -69,8 +69,8 @@ final class RemoteKeys {
                                         "credentials/creds",
                                         "",
                                         "",
-                                        (parts, value) -> parts.login =
-                                                login(parts, value, () -> HubLogin.ofFile(Path.of(value.text())))),
+                                        (parts, value) -> parts.login = login(
+                                                parts, value, () -> HubCredentials.ofFile(Path.of(value.text())))),
                                 used(
                                         "nkey/seed",
                                         "",
@@ -78,7 +78,8 @@ final class RemoteKeys {
                                         (parts, value) -> parts.login = login(
                                                 parts,
                                                 value,
-                                                () -> new HubLogin("", "", "", SigningKey.ofSeed(value.secret())))),
+                                                () -> new HubCredentials(
+                                                        "", "", "", SigningKey.ofSeed(value.secret())))),
                                 used("tls", "", "", (parts, value) -> {
                                     HubFiles files = files(value);
                                     parts.files = files;
@@ -135,7 +136,7 @@ final class RemoteKeys {
         return new Hub(place.host(), place.port(), url.startsWith("tls://"), login.user(), login.password());
     }
 
-    private static HubLogin login(RemoteDraft draft, Cell cell, Supplier<HubLogin> reading) {
+    private static HubCredentials login(RemoteDraft draft, Cell cell, Supplier<HubCredentials> reading) {
         if (draft.login.key() != null) {
             throw cell.problems().at(cell.place(), "Remote leafnode can not have both creds and nkey defined");
         }
@@ -148,7 +149,7 @@ final class RemoteKeys {
 
     private static HubFiles files(Cell cell) {
         TlsDraft draft = new TlsDraft();
-        new Block<TlsDraft>(
+        new ConfigSection<TlsDraft>(
                         "leafnodes.remotes.tls",
                         List.of(
                                 used("ca_file", "", "", (parts, value) -> parts.authorities = Path.of(value.text())),

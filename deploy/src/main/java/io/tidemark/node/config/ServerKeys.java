@@ -1,13 +1,13 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.TextValue;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.WebSocketKeys.WebSocketDraft;
+import io.tidemark.node.config.syntax.ConfigValue.TextValue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +18,8 @@ final class ServerKeys {
     private ServerKeys() {}
 
     /** The top level of the file. */
-    static Block<Draft> block() {
-        return new Block<>(
+    static ConfigSection<ConfigDraft> block() {
+        return new ConfigSection<>(
                 "",
                 List.of(
                         used("listen", "0.0.0.0:4222", "Host and port for clients.", (draft, value) -> {

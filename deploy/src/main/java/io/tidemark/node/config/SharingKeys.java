@@ -1,16 +1,16 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.Entry;
-import io.tidemark.node.config.ConfigValue.ListValue;
-import io.tidemark.node.config.ConfigValue.MapValue;
+import io.tidemark.node.config.ConfigSection.Cell;
+import io.tidemark.node.config.syntax.ConfigValue.Entry;
+import io.tidemark.node.config.syntax.ConfigValue.ListValue;
+import io.tidemark.node.config.syntax.ConfigValue.MapValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ final class SharingKeys {
 
     static ExportDraft export(Cell cell) {
         ExportDraft export = new ExportDraft();
-        new Block<ExportDraft>(
+        new ConfigSection<ExportDraft>(
                         "exports",
                         List.of(
                                 used("stream", "", "", (draft, value) -> draft.stream = value.word()),
@@ -104,7 +104,7 @@ final class SharingKeys {
 
     static ImportDraft importFrom(Cell cell) {
         ImportDraft wanted = new ImportDraft();
-        new Block<ImportDraft>(
+        new ConfigSection<ImportDraft>(
                         "imports",
                         List.of(
                                 used("stream", "", "", (draft, value) -> draft.stream = source(value)),
@@ -119,7 +119,7 @@ final class SharingKeys {
 
     private static SourceDraft source(Cell cell) {
         SourceDraft source = new SourceDraft();
-        new Block<SourceDraft>(
+        new ConfigSection<SourceDraft>(
                         "imports",
                         List.of(
                                 used("account", "", "", (draft, value) -> draft.account = value.word()),
@@ -150,7 +150,7 @@ final class SharingKeys {
     private static Destination destination(String source, Cell cell) {
         DestinationDraft draft = new DestinationDraft();
         if (cell.value() instanceof MapValue || cell.value() instanceof ListValue) {
-            new Block<DestinationDraft>(
+            new ConfigSection<DestinationDraft>(
                             "mappings",
                             List.of(
                                     used("dest/destination", "", "", (parts, value) -> parts.subject = value.word()),

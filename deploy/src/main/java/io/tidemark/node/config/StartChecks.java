@@ -1,9 +1,10 @@
 package io.tidemark.node.config;
 
-import io.tidemark.gateway.access.Nkeys;
+import io.tidemark.gateway.access.key.Nkeys;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.node.config.Draft.ClusterDraft;
+import io.tidemark.node.config.ConfigDraft.ClusterDraft;
+import io.tidemark.node.config.syntax.ConfigException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,7 @@ final class StartChecks {
     private StartChecks() {}
 
     /** Throws {@link ConfigException}. */
-    static void always(Draft draft) {
+    static void always(ConfigDraft draft) {
         if (!draft.user.isEmpty() && !draft.token.isEmpty()) {
             throw new ConfigException("Cannot have a user/pass and token");
         }
@@ -29,7 +30,7 @@ final class StartChecks {
     }
 
     /** Throws {@link ConfigException}. */
-    static void start(NodeConfig config, Draft draft) {
+    static void start(NodeConfig config, ConfigDraft draft) {
         NodeConfig.Limits limits = config.limits();
         if (limits.maxPayload() > limits.maxPending()) {
             throw new ConfigException("max_payload (" + limits.maxPayload() + ") cannot be higher than max_pending ("
@@ -80,7 +81,7 @@ final class StartChecks {
     }
 
     /** With operators, their JWTs alone say who may connect: users and accounts of the file are refused. */
-    private static void checkOperatorsDecide(Draft draft) {
+    private static void checkOperatorsDecide(ConfigDraft draft) {
         if (!draft.accounts.isEmpty()) {
             throw new ConfigException("operators do not allow Accounts to be configured directly");
         }
@@ -126,7 +127,7 @@ final class StartChecks {
         }
     }
 
-    private static void checkCallout(Draft draft) {
+    private static void checkCallout(ConfigDraft draft) {
         for (String allowed : draft.callout == null ? List.<String>of() : draft.callout.accounts()) {
             if (draft.accounts.stream().noneMatch(account -> account.name().equals(allowed))) {
                 throw new ConfigException(
@@ -135,7 +136,7 @@ final class StartChecks {
         }
     }
 
-    private static void checkSingleUser(NodeConfig.DoorUsers users, Draft draft) {
+    private static void checkSingleUser(NodeConfig.ListenerUsers users, ConfigDraft draft) {
         String what = !users.user().isEmpty() ? "username" : !users.token().isEmpty() ? "token" : "";
         if (!what.isEmpty() && !draft.users.isEmpty()) {
             throw new ConfigException(

@@ -1,14 +1,15 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.refused;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.refused;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.gateway.door.TlsSettings;
-import io.tidemark.gateway.door.TlsSettings.Identity;
-import io.tidemark.gateway.door.TlsSettings.Version;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.BoolValue;
+import io.tidemark.gateway.listener.TlsSettings;
+import io.tidemark.gateway.listener.TlsSettings.Identity;
+import io.tidemark.gateway.listener.TlsSettings.Version;
+import io.tidemark.node.config.ConfigSection.Cell;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigValue.BoolValue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@code tls} block: that of a listener. */
 final class TlsKeys {
-    private static final Duration AUTO_PATIENCE = Duration.ofMillis(50);
+    private static final Duration AUTO_TIMEOUT = Duration.ofMillis(50);
 
     private TlsKeys() {}
 
@@ -63,8 +64,8 @@ final class TlsKeys {
         }
     }
 
-    static Block<TlsDraft> block() {
-        return new Block<>(
+    static ConfigSection<TlsDraft> block() {
+        return new ConfigSection<>(
                 "tls",
                 List.of(
                         used(
@@ -145,7 +146,7 @@ final class TlsKeys {
 
     private static Identity identity(Cell cell) {
         TlsDraft pair = new TlsDraft();
-        new Block<TlsDraft>(
+        new ConfigSection<TlsDraft>(
                         "tls.certs",
                         List.of(
                                 used("cert_file", "", "", (draft, value) -> draft.certificate = Path.of(value.text())),
@@ -167,12 +168,12 @@ final class TlsKeys {
         return hex;
     }
 
-    /** See {@link TlsSettings#patience}. */
+    /** See {@code TlsSettings#patience}. */
     private static @Nullable Duration patience(Cell cell) {
         if (cell.value() instanceof BoolValue bool) {
             return bool.value() ? null : Duration.ZERO;
         }
-        return cell.text().equalsIgnoreCase("auto") ? AUTO_PATIENCE : cell.duration();
+        return cell.text().equalsIgnoreCase("auto") ? AUTO_TIMEOUT : cell.duration();
     }
 
     private static String suite(Cell cell) {

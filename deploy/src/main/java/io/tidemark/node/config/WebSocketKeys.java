@@ -1,14 +1,14 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.Block.ignored;
-import static io.tidemark.node.config.Block.used;
+import static io.tidemark.node.config.ConfigSection.ignored;
+import static io.tidemark.node.config.ConfigSection.used;
 
-import io.tidemark.gateway.door.WebSocketSettings;
-import io.tidemark.gateway.door.WebSocketSettings.Cookies;
-import io.tidemark.node.config.Block.Cell;
-import io.tidemark.node.config.ConfigValue.Entry;
+import io.tidemark.gateway.listener.WebSocketSettings;
+import io.tidemark.gateway.listener.WebSocketSettings.Cookies;
+import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
+import io.tidemark.node.config.syntax.ConfigValue.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,12 +62,12 @@ final class WebSocketKeys {
                             headers,
                             handshakeTimeout,
                             authTimeout),
-                    new NodeConfig.DoorUsers(user, password, token, noAuthUser));
+                    new NodeConfig.ListenerUsers(user, password, token, noAuthUser));
         }
     }
 
-    static Block<WebSocketDraft> block() {
-        return new Block<>(
+    static ConfigSection<WebSocketDraft> block() {
+        return new ConfigSection<>(
                 "websocket",
                 List.of(
                         used(
@@ -151,8 +151,8 @@ final class WebSocketKeys {
                                 (draft, value) -> draft.noAuthUser = value.word())));
     }
 
-    private static Block<WebSocketDraft> authorization() {
-        return new Block<>(
+    private static ConfigSection<WebSocketDraft> authorization() {
+        return new ConfigSection<>(
                 "websocket.authorization",
                 List.of(
                         used("user/username", "", "", (draft, value) -> draft.user = value.word()),

@@ -2,8 +2,8 @@ package io.tidemark.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.node.config.Block.Row;
-import io.tidemark.node.config.Block.Support;
+import io.tidemark.node.config.ConfigSection.Row;
+import io.tidemark.node.config.ConfigSection.Support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class ConfigTableTest {
         return NodeConfigReader.blocks().stream().map(ConfigTableTest::section).collect(Collectors.joining());
     }
 
-    private static String section(Block<?> block) {
+    private static String section(ConfigSection<?> block) {
         StringBuilder section =
                 new StringBuilder(block.name().isEmpty() ? "## Top level\n" : "## `" + block.name() + "`\n");
         section.append("\n| key | default | what |\n|---|---|---|\n");
@@ -48,7 +48,7 @@ class ConfigTableTest {
                 + list(block, Support.REFUSED, "Refused by name, because not supported yet: ") + "\n";
     }
 
-    private static String list(Block<?> block, Support support, String introduction) {
+    private static String list(ConfigSection<?> block, Support support, String introduction) {
         List<String> names = block.rows().stream()
                 .filter(row -> row.support() == support)
                 .map(row -> code(row.names().get(0)))

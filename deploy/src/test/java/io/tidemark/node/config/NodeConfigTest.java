@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.session.LeafRemote.Hub;
+import io.tidemark.node.config.syntax.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -326,7 +327,7 @@ class NodeConfigTest {
                 read("websocket { port: 8080, no_tls: true, authorization { user: page, password: pw } }")
                         .webSocket());
 
-        assertThat(webSocket.users()).isEqualTo(new NodeConfig.DoorUsers("page", "pw", "", ""));
+        assertThat(webSocket.users()).isEqualTo(new NodeConfig.ListenerUsers("page", "pw", "", ""));
         assertThat(webSocket.users().areOthers()).isTrue();
         assertThat(webSocket.users().toString()).doesNotContain("pw");
         assertThatThrownBy(() -> read("""
@@ -373,7 +374,7 @@ class NodeConfigTest {
             }
             """;
 
-        assertThat(read(accounts.formatted("BILLING")).authorization().ways().crossings())
+        assertThat(read(accounts.formatted("BILLING")).authorization().imports().imports())
                 .hasSize(1);
         assertThatThrownBy(() -> read(accounts.formatted("SHOP"))).hasMessageContaining("not authorized");
         assertThatThrownBy(() -> read(accounts.replace("position: 2", "position: 1")))

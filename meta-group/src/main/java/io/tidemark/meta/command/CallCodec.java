@@ -1,7 +1,7 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.Successor;
 import io.tidemark.meta.command.proto.MetaProto;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;

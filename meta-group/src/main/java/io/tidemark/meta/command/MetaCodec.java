@@ -1,12 +1,12 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.Move;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.proto.MetaProto;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.ConfigCodec;
+import io.tidemark.stream.model.config.ConfigCodec;
 
 /** The bytes of meta commands, as they stand in the log. */
 public final class MetaCodec {
@@ -43,7 +43,7 @@ public final class MetaCodec {
                 message.setReportDestroyed(reportDestroyedMessage((MetaCommand.ReportDestroyed) command));
             case REPORT_DAMAGED -> message.setReportDamaged(reportDamagedMessage((MetaCommand.ReportDamaged) command));
             case ADVANCE_HEALING ->
-                message.setAdvanceHealing(advanceHealingMessage((MetaCommand.AdvanceHealing) command));
+                message.setAdvanceHealing(advanceRecoveryMessage((MetaCommand.AdvanceRecovery) command));
             case REPORT_APPLIED ->
                 message.setReportApplied(MetaProto.ReportApplied.newBuilder()
                         .setId(((MetaCommand.ReportApplied) command).id().value())
@@ -105,7 +105,7 @@ public final class MetaCodec {
                         PeerId.parse(message.getReportDamaged().getPeer()),
                         message.getReportDamaged().getReplicasRevision());
             case ADVANCE_HEALING ->
-                new MetaCommand.AdvanceHealing(
+                new MetaCommand.AdvanceRecovery(
                         new StreamId(message.getAdvanceHealing().getId()),
                         PeerId.parse(message.getAdvanceHealing().getPeer()),
                         message.getAdvanceHealing().getReplicasRevision());
@@ -163,7 +163,7 @@ public final class MetaCodec {
     private static MetaProto.Found foundMessage(MetaCommand.Found found) {
         return MetaProto.Found.newBuilder()
                 .setClusterId(found.clusterId())
-                .setFounder(MetaParts.nodeMessage(found.founder()))
+                .setFounder(MetaParts.nodeMessage(found.initialMember()))
                 .build();
     }
 
@@ -263,7 +263,7 @@ public final class MetaCodec {
                 .build();
     }
 
-    private static MetaProto.AdvanceHealing advanceHealingMessage(MetaCommand.AdvanceHealing advance) {
+    private static MetaProto.AdvanceHealing advanceRecoveryMessage(MetaCommand.AdvanceRecovery advance) {
         return MetaProto.AdvanceHealing.newBuilder()
                 .setId(advance.id().value())
                 .setPeer(advance.peer().toString())

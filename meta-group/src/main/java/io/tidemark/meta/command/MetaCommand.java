@@ -1,14 +1,14 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ public sealed interface MetaCommand extends Command {
     }
 
     /** The first command of a cluster: its id. Refused later. */
-    record Found(String clusterId, NodeEntry founder) implements MetaCommand {
+    record Found(String clusterId, NodeEntry initialMember) implements MetaCommand {
         @Override
         public Kind kind() {
             return Kind.FOUND;
@@ -244,7 +244,7 @@ public sealed interface MetaCommand extends Command {
      *
      * @param replicasRevision of the replicas that show that step; nothing changes where it is another by then
      */
-    record AdvanceHealing(StreamId id, PeerId peer, long replicasRevision) implements MetaCommand {
+    record AdvanceRecovery(StreamId id, PeerId peer, long replicasRevision) implements MetaCommand {
         @Override
         public Kind kind() {
             return Kind.ADVANCE_HEALING;

@@ -1,6 +1,6 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.MetaImage;
+import io.tidemark.meta.image.MetaImage;
 
 /** What should happen in the world because a meta command was applied. */
 public sealed interface MetaEffect {

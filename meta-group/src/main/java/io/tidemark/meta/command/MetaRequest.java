@@ -1,6 +1,6 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.Successor;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 

@@ -1,22 +1,22 @@
 package io.tidemark.meta.command;
 
-import io.tidemark.meta.GivenUp;
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.proto.MetaProto;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.ReleasedSubjects;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.ConfigCodec;
-import io.tidemark.stream.model.StreamPlacement;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.ConfigCodec;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,8 +58,8 @@ public final class RowCodec {
                 .setConfig(MetaParts.copy(ConfigCodec.encode(stream.config())))
                 .setCreatedAtNanos(stream.createdAtNanos())
                 .setRevision(stream.revision())
-                .addAllFounders(MetaParts.texts(stream.replicas().founders()))
-                .addAllHealing(healingMessages(stream.replicas().healing()))
+                .addAllFounders(MetaParts.texts(stream.replicas().initialMembers()))
+                .addAllHealing(recoveryMessages(stream.replicas().recovery()))
                 .setReplicasRevision(stream.replicas().revision())
                 .addAllGivenUp(
                         stream.givenUp().stream().map(RowCodec::givenUpMessage).toList())
@@ -71,7 +71,7 @@ public final class RowCodec {
         return MetaParts.bytes(row.build());
     }
 
-    public static StreamAssignment decodeStream(Bytes bytes, WantedConsumers consumers) {
+    public static StreamAssignment decodeStream(Bytes bytes, DesiredConsumers consumers) {
         MetaProto.StreamRow row = MetaParts.parse(MetaProto.StreamRow.parser(), bytes);
         return new StreamAssignment(
                 new StreamId(row.getId()),
@@ -80,7 +80,7 @@ public final class RowCodec {
                 new Replicas(
                         MetaParts.peers(row.getPeersList()),
                         MetaParts.peers(row.getFoundersList()),
-                        healing(row.getHealingList()),
+                        recovery(row.getHealingList()),
                         row.getReplicasRevision(),
                         MetaParts.group(row.getFormerGroup()),
                         row.hasMove() ? move(row.getMove()) : null),
@@ -90,11 +90,11 @@ public final class RowCodec {
                 row.getRevision(),
                 consumers,
                 row.getGivenUpList().stream()
-                        .map(loss -> new GivenUp(loss.getRevision(), loss.getSubjectsList()))
+                        .map(loss -> new ReleasedSubjects(loss.getRevision(), loss.getSubjectsList()))
                         .toList());
     }
 
-    public static Bytes encode(WantedConsumer consumer) {
+    public static Bytes encode(DesiredConsumer consumer) {
         return MetaParts.bytes(MetaProto.ConsumerRow.newBuilder()
                 .setId(consumer.id())
                 .setConfig(MetaParts.copy(ConfigCodec.encode(consumer.config())))
@@ -103,9 +103,9 @@ public final class RowCodec {
                 .build());
     }
 
-    public static WantedConsumer decodeConsumer(Bytes bytes) {
+    public static DesiredConsumer decodeConsumer(Bytes bytes) {
         MetaProto.ConsumerRow row = MetaParts.parse(MetaProto.ConsumerRow.parser(), bytes);
-        return new WantedConsumer(
+        return new DesiredConsumer(
                 row.getId(),
                 ConfigCodec.decodeConsumer(MetaParts.wrap(row.getConfig())),
                 row.getCreatedAtNanos(),
@@ -148,8 +148,8 @@ public final class RowCodec {
         return new OnceRow(row.getId(), MetaParts.reply(row.getReply()));
     }
 
-    private static List<MetaProto.HealingPeer> healingMessages(Map<PeerId, Healing> healing) {
-        return healing.entrySet().stream()
+    private static List<MetaProto.HealingPeer> recoveryMessages(Map<PeerId, Recovery> recovery) {
+        return recovery.entrySet().stream()
                 .map(entry -> MetaProto.HealingPeer.newBuilder()
                         .setPeer(entry.getKey().toString())
                         .setPhase(
@@ -165,25 +165,25 @@ public final class RowCodec {
                 .toList();
     }
 
-    private static Map<PeerId, Healing> healing(List<MetaProto.HealingPeer> messages) {
-        TreeMap<PeerId, Healing> healing = new TreeMap<>();
+    private static Map<PeerId, Recovery> recovery(List<MetaProto.HealingPeer> messages) {
+        TreeMap<PeerId, Recovery> recovery = new TreeMap<>();
         for (MetaProto.HealingPeer message : messages) {
-            healing.put(
+            recovery.put(
                     PeerId.parse(message.getPeer()),
                     switch (message.getPhase()) {
-                        case REMOVING -> Healing.REMOVING;
-                        case REMOVED -> Healing.REMOVED;
-                        case STAGING -> Healing.STAGING;
-                        case JOINING -> Healing.JOINING;
-                        case RETIRING -> Healing.RETIRING;
-                        case RETIRED -> Healing.RETIRED;
+                        case REMOVING -> Recovery.REMOVING;
+                        case REMOVED -> Recovery.REMOVED;
+                        case STAGING -> Recovery.STAGING;
+                        case JOINING -> Recovery.JOINING;
+                        case RETIRING -> Recovery.RETIRING;
+                        case RETIRED -> Recovery.RETIRED;
                         case UNRECOGNIZED -> throw new IllegalArgumentException("unknown phase of healing");
                     });
         }
-        return healing;
+        return recovery;
     }
 
-    private static MetaProto.GivenUp givenUpMessage(GivenUp loss) {
+    private static MetaProto.GivenUp givenUpMessage(ReleasedSubjects loss) {
         return MetaProto.GivenUp.newBuilder()
                 .setRevision(loss.revision())
                 .addAllSubjects(loss.subjects())

@@ -1,9 +1,9 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.Capacity;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Capacity;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;

@@ -1,13 +1,13 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas.Healing;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas.Recovery;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamPlacement;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -88,7 +88,7 @@ public final class Placement {
             Move.Wish wish,
             PlacementPolicy policy) {
         String leaving = wish.leaving();
-        Map<PeerId, Healing> phases = stream.replicas().healing();
+        Map<PeerId, Recovery> phases = stream.replicas().recovery();
         List<StreamPlacement> companions = wish.cause() == Move.Cause.WHOLE_GROUP
                 ? image.streams().in(stream.group()).stream()
                         .map(other -> other.config().placement())
@@ -100,7 +100,7 @@ public final class Placement {
                 .filter(peer -> !peer.node().equals(leaving) && image.isMember(peer))
                 .filter(peer -> suitability.isTagged(node(image, peer)))
                 .sorted(Comparator.comparing((PeerId peer) -> !live.contains(peer.node()))
-                        .thenComparing(peer -> stream.replicas().isHealing(peer)))
+                        .thenComparing(peer -> stream.replicas().isRecovering(peer)))
                 .limit(config.replicas())
                 .toList();
         // What it has stays, even where two have a tag in common that should be unique.
@@ -112,7 +112,7 @@ public final class Placement {
                 .filter(node -> live.contains(node.name())
                         && !node.name().equals(leaving)
                         && !stream.peers().contains(node.raft().id())
-                        && phases.get(node.raft().id()) != Healing.RETIRED
+                        && phases.get(node.raft().id()) != Recovery.RETIRED
                         && node.hasTags(wish.tags())
                         && suitability.fits(node))
                 .sorted(Comparator.comparing((NodeEntry node) ->

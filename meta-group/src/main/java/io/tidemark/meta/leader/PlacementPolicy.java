@@ -1,6 +1,6 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.Capacity;
+import io.tidemark.meta.image.Capacity;
 
 /**
  * What a node is configured to heed when it places streams.

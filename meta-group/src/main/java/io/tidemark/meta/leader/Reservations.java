@@ -1,11 +1,11 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

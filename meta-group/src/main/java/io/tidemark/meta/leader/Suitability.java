@@ -1,9 +1,9 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.tidemark.meta.leader;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class Takeover {
                         .map(StreamAssignment::replicas)
                         .filter(replicas -> replicas.holders().contains(store))
                         .noneMatch(replicas -> replicas.former() != null
-                                || replicas.with(store, Replicas.Healing.REMOVING, 0)
+                                || replicas.with(store, Replicas.Recovery.REMOVING, 0)
                                         .hasLostMajority());
     }
 }

@@ -1,10 +1,10 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
 import io.tidemark.meta.leader.Placement;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
@@ -23,7 +23,7 @@ final class GroupPlan {
     private GroupPlan() {}
 
     /** Empty where nothing is to be done. Steps for different groups don't depend on each other. */
-    static List<Step> steps(Situation now) {
+    static List<Step> steps(PlanInput now) {
         List<Step> steps = new ArrayList<>();
         Set<GroupId> explained = new HashSet<>();
         for (Collection<StreamAssignment> streams : now.image().streams().groups()) {
@@ -65,7 +65,7 @@ final class GroupPlan {
         return steps;
     }
 
-    private static void group(Situation now, Collection<StreamAssignment> streams, List<Step> steps) {
+    private static void group(PlanInput now, Collection<StreamAssignment> streams, List<Step> steps) {
         StreamAssignment any = streams.iterator().next();
         ReplicaPlan.step(now, any).ifPresent(steps::add);
         if (any.peers().contains(now.self()) && any.replicas().hasLostMajority()) {
@@ -83,7 +83,7 @@ final class GroupPlan {
      *
      * @param isLast whether nobody else is in the former group
      */
-    private static void move(Situation now, StreamAssignment stream, GroupId former, boolean isLast, List<Step> steps) {
+    private static void move(PlanInput now, StreamAssignment stream, GroupId former, boolean isLast, List<Step> steps) {
         if (now.led().containsKey(former)) {
             steps.add(new Step.Release(stream, former));
         }
@@ -91,13 +91,13 @@ final class GroupPlan {
             steps.add(new Step.ReportSettled(stream.id()));
         }
         if (isLast && now.onDisk().contains(former) && !now.damaged().contains(former)) {
-            Replicas founders = Replicas.founding(
-                    stream.replicas().founders(), stream.replicas().revision());
-            ReplicaPlan.step(now, stream.in(former, founders)).ifPresent(steps::add);
+            Replicas initialMembers = Replicas.bootstrap(
+                    stream.replicas().initialMembers(), stream.replicas().revision());
+            ReplicaPlan.step(now, stream.in(former, initialMembers)).ifPresent(steps::add);
         }
     }
 
-    private static void tombstone(Situation now, Tombstone tombstone, List<Step> steps) {
+    private static void tombstone(PlanInput now, Tombstone tombstone, List<Step> steps) {
         if (!tombstone.remaining().contains(now.self())) {
             return;
         }
@@ -109,7 +109,7 @@ final class GroupPlan {
     }
 
     /** A leader that is to leave is taken out by its successor: Ratis would close it while it may still be applying. */
-    private static Step changeMeta(Situation now, List<Peer> wanted) {
+    private static Step changeMeta(PlanInput now, List<Peer> wanted) {
         if (wanted.stream().anyMatch(member -> member.id().equals(now.self()))) {
             return new Step.ChangeMembers(now.meta().id(), now.meta().members(), wanted);
         }
@@ -121,7 +121,7 @@ final class GroupPlan {
         return new Step.HandOver(now.meta().id(), successor.id());
     }
 
-    private static void meta(Situation now, List<Step> steps) {
+    private static void meta(PlanInput now, List<Step> steps) {
         MetaMembership.next(now.meta().members(), now.image().nodes(), now.live())
                 .ifPresent(wanted -> steps.add(changeMeta(now, wanted)));
         for (Peer member : now.meta().members()) {

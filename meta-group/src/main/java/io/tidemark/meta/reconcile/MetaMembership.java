@@ -1,6 +1,6 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.tidemark.meta.reconcile;
 
 import io.tidemark.meta.MetaGroup;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
 import io.tidemark.meta.MetaLink;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupHost;
@@ -44,7 +44,7 @@ public final class Reconciler {
     private final StreamHosting streams;
     private final ScheduledExecutorService thread;
     private final Set<GroupId> running = new HashSet<>();
-    private final Set<Object> underWay = new HashSet<>();
+    private final Set<Object> inFlight = new HashSet<>();
     private final Map<Object, String> said = new HashMap<>();
     /** Streams that this node released from their former group, and that aren't settled in their own yet. */
     private final Set<StreamId> released = new HashSet<>();
@@ -119,7 +119,7 @@ public final class Reconciler {
         }
     }
 
-    private Optional<Situation> situation() {
+    private Optional<PlanInput> situation() {
         return meta.group().map(group -> {
             Set<GroupId> onDisk = new HashSet<>(host.onDisk());
             onDisk.remove(group.id());
@@ -131,7 +131,7 @@ public final class Reconciler {
                             .map(member -> member.peer())
                             .toList()
                     : List.of();
-            return new Situation(
+            return new PlanInput(
                     meta.image(),
                     upToDate,
                     host.self(),
@@ -142,7 +142,7 @@ public final class Reconciler {
                     whole(),
                     live,
                     meta.policy(),
-                    new Situation.MetaMembers(group.id(), leads, members));
+                    new PlanInput.MetaMembers(group.id(), leads, members));
         });
     }
 
@@ -198,7 +198,7 @@ public final class Reconciler {
             say(damage.stream().group(), damageOf(damage.stream()) + " and isn't repaired: " + damage.reason());
         } else if (step instanceof Step.Leave leave) {
             begin(leave.stream().group(), () -> leave(leave.stream()));
-        } else if (step instanceof Step.AdvanceHealing advance) {
+        } else if (step instanceof Step.AdvanceRecovery advance) {
             begin(
                     new MembersOf(advance.stream().group()),
                     () -> onceProved(advance, advance.stream(), () -> advance(advance.stream(), advance.peer())));
@@ -233,7 +233,7 @@ public final class Reconciler {
     }
 
     private void begin(Object subject, Supplier<CompletableFuture<?>> action) {
-        if (!underWay.add(subject)) {
+        if (!inFlight.add(subject)) {
             return;
         }
         CompletableFuture<?> begun;
@@ -246,7 +246,7 @@ public final class Reconciler {
     }
 
     private void ended(Object subject, @Nullable Throwable failure) {
-        underWay.remove(subject);
+        inFlight.remove(subject);
         if (failure == null) {
             said.remove(subject);
             run();
@@ -270,7 +270,7 @@ public final class Reconciler {
     }
 
     private CompletableFuture<Void> start(Step.Start start) {
-        return host(streams.specFor(start.stream(), start.founders()))
+        return host(streams.specFor(start.stream(), start.initialMembers()))
                 .thenAcceptAsync(
                         group -> {
                             running.add(start.stream().group());
@@ -324,7 +324,7 @@ public final class Reconciler {
                     if (failure != null) {
                         throw new IllegalStateException(damage + " and isn't repaired: " + failure.getMessage());
                     }
-                    LOG.warn("{} and will be filled from the others", damage);
+                    LOG.warn("{} and will be restored from the other replicas", damage);
                     return reply;
                 });
     }
@@ -366,8 +366,8 @@ public final class Reconciler {
                 "repair of stream {} on {} gets on: {} is done",
                 stream.config().name(),
                 peer,
-                stream.replicas().healing().get(peer));
-        return submit(new MetaCommand.AdvanceHealing(
+                stream.replicas().recovery().get(peer));
+        return submit(new MetaCommand.AdvanceRecovery(
                 stream.id(), peer, stream.replicas().revision()));
     }
 
@@ -414,7 +414,7 @@ public final class Reconciler {
 
     private static String lossOf(StreamAssignment stream) {
         List<PeerId> left = stream.peers().stream()
-                .filter(peer -> !stream.replicas().isHealing(peer))
+                .filter(peer -> !stream.replicas().isRecovering(peer))
                 .toList();
         return "stream " + stream.config().name()
                 + " has lost a majority of its copies; it stays down, and what is left" + " is kept: " + left;

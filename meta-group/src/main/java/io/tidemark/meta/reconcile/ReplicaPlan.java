@@ -1,9 +1,9 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
@@ -22,35 +22,35 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaPlan {
     private ReplicaPlan() {}
 
-    static Optional<Step> step(Situation now, StreamAssignment stream) {
+    static Optional<Step> step(PlanInput now, StreamAssignment stream) {
         GroupId group = stream.group();
         Replicas replicas = stream.replicas();
-        @Nullable Healing phase = replicas.healing().get(now.self());
+        @Nullable Recovery phase = replicas.recovery().get(now.self());
         boolean damaged = now.damaged().contains(group);
-        boolean wanted = replicas.peers().contains(now.self()) || phase == Healing.RETIRING;
+        boolean wanted = replicas.peers().contains(now.self()) || phase == Recovery.RETIRING;
         if (now.running().contains(group)) {
-            boolean stays = wanted && !damaged && phase != Healing.REMOVED && phase != Healing.RETIRED;
+            boolean stays = wanted && !damaged && phase != Recovery.REMOVED && phase != Recovery.RETIRED;
             return stays ? Optional.empty() : Optional.of(new Step.Stop(group));
         }
         boolean held = now.onDisk().contains(group);
-        boolean founds = isFounder(now.self(), replicas) && (replicas.former() != null || !replicas.hasTakenIn());
-        if (phase == Healing.RETIRED || phase == Healing.RETIRING && (damaged || !held && !founds)) {
-            return phase == Healing.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
+        boolean founds = isInitialMember(now.self(), replicas) && (replicas.former() != null || !replicas.hasTakenIn());
+        if (phase == Recovery.RETIRED || phase == Recovery.RETIRING && (damaged || !held && !founds)) {
+            return phase == Recovery.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
         }
-        if (!wanted || !now.upToDate() && (!held || phase == Healing.REMOVED)) {
+        if (!wanted || !now.upToDate() && (!held || phase == Recovery.REMOVED)) {
             return Optional.empty();
         }
-        if (phase == Healing.REMOVED) {
+        if (phase == Recovery.REMOVED) {
             return Optional.of(new Step.Leave(stream));
         }
         boolean lacksContent = !held && founds && phase == null && !hasFormer(now, replicas);
-        if (damaged || lacksContent || !held && !founds && phase != Healing.STAGING && phase != Healing.JOINING) {
-            return phase == Healing.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
+        if (damaged || lacksContent || !held && !founds && phase != Recovery.STAGING && phase != Recovery.JOINING) {
+            return phase == Recovery.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
         }
         if (!held && replicas.hasLostMajority()) {
             return Optional.empty(); // nobody could fill it
         }
-        return founders(now, stream, held).map(founders -> new Step.Start(stream, founders));
+        return initialMembers(now, stream, held).map(initialMembers -> new Step.Start(stream, initialMembers));
     }
 
     private static Step damaged(PeerId self, StreamAssignment stream) {
@@ -61,33 +61,33 @@ final class ReplicaPlan {
     }
 
     /** Whether this node has the group that a founder takes the stream's content from. */
-    private static boolean hasFormer(Situation now, Replicas replicas) {
+    private static boolean hasFormer(PlanInput now, Replicas replicas) {
         GroupId former = replicas.former();
         return former == null || now.onDisk().contains(former) && !now.damaged().contains(former);
     }
 
     /** One that is to leave helps to form the group all the same: the others may be no majority without it. */
-    private static boolean isFounder(PeerId self, Replicas replicas) {
-        Healing phase = replicas.healing().get(self);
-        return replicas.founders().contains(self) && (phase == null || phase == Healing.RETIRING);
+    private static boolean isInitialMember(PeerId self, Replicas replicas) {
+        Recovery phase = replicas.recovery().get(self);
+        return replicas.initialMembers().contains(self) && (phase == null || phase == Recovery.RETIRING);
     }
 
     /**
      * Those who formed the group, for one of them, with the addresses of their nodes; none for a member that is staged.
      * One whose node is gone has no address: what is on disk is recovered without it, but no group is formed around it.
      */
-    private static Optional<List<Peer>> founders(Situation now, StreamAssignment stream, boolean held) {
-        if (!isFounder(now.self(), stream.replicas())) {
+    private static Optional<List<Peer>> initialMembers(PlanInput now, StreamAssignment stream, boolean held) {
+        if (!isInitialMember(now.self(), stream.replicas())) {
             return Optional.of(List.of());
         }
-        List<Peer> founders = new ArrayList<>();
-        for (PeerId id : stream.replicas().founders()) {
+        List<Peer> initialMembers = new ArrayList<>();
+        for (PeerId id : stream.replicas().initialMembers()) {
             NodeEntry node = now.image().nodes().get(id.node());
             if (node == null) {
                 return held ? Optional.of(List.of()) : Optional.empty();
             }
-            founders.add(new Peer(id, node.raft().address(), Peer.Kind.VOTER));
+            initialMembers.add(new Peer(id, node.raft().address(), Peer.Kind.VOTER));
         }
-        return Optional.of(founders);
+        return Optional.of(initialMembers);
     }
 }

@@ -1,9 +1,9 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
@@ -14,9 +14,9 @@ sealed interface Step {
     /**
      * Run this node's member of the stream's group.
      *
-     * @param founders all its members, or none where this one joins a running group
+     * @param initialMembers all its members, or none where this one joins a running group
      */
-    record Start(StreamAssignment stream, List<Peer> founders) implements Step {}
+    record Start(StreamAssignment stream, List<Peer> initialMembers) implements Step {}
 
     /** This node isn't a member (any more): stop, and keep what is there. */
     record Stop(GroupId group) implements Step {}
@@ -49,7 +49,7 @@ sealed interface Step {
     record Leave(StreamAssignment stream) implements Step {}
 
     /** The present step of the peer's repair is done. */
-    record AdvanceHealing(StreamAssignment stream, PeerId peer) implements Step {}
+    record AdvanceRecovery(StreamAssignment stream, PeerId peer) implements Step {}
 
     /** The stream's move was diverted, and the image shows who the members of its group are, which this node leads. */
     record ReportHalted(StreamAssignment stream) implements Step {}

@@ -1,6 +1,6 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
@@ -14,9 +14,9 @@ public interface StreamHosting {
     /**
      * How to run this node's member of the stream's group, and with it of all others in that group.
      *
-     * @param founders the group's members with their addresses; empty for a member that joins a running group
+     * @param initialMembers the group's members with their addresses; empty for a member that joins a running group
      */
-    GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> founders);
+    GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> initialMembers);
 
     /** The member runs. */
     void started(StreamAssignment stream, Group<?, ?> group);

@@ -1,8 +1,8 @@
 package io.tidemark.meta.reconcile;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas.Healing;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas.Recovery;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.ArrayList;
@@ -21,22 +21,22 @@ final class StreamMembers {
     private StreamMembers() {}
 
     /** @param current the members by a committed configuration */
-    static List<Step> steps(Situation now, StreamAssignment stream, List<Peer> current) {
+    static List<Step> steps(PlanInput now, StreamAssignment stream, List<Peer> current) {
         List<Step> steps = new ArrayList<>();
         Set<PeerId> ids = current.stream().map(Peer::id).collect(Collectors.toSet());
-        stream.replicas().healing().forEach((peer, phase) -> {
-            boolean removed = (phase == Healing.REMOVING || phase == Healing.RETIRING) && !ids.contains(peer);
-            boolean takenIn = (phase == Healing.STAGING || phase == Healing.JOINING) && ids.contains(peer);
+        stream.replicas().recovery().forEach((peer, phase) -> {
+            boolean removed = (phase == Recovery.REMOVING || phase == Recovery.RETIRING) && !ids.contains(peer);
+            boolean takenIn = (phase == Recovery.STAGING || phase == Recovery.JOINING) && ids.contains(peer);
             // A node that was removed from the cluster drops nothing any more.
-            boolean isGone = phase == Healing.RETIRED && !now.image().isMember(peer);
+            boolean isGone = phase == Recovery.RETIRED && !now.image().isMember(peer);
             if (removed || takenIn || isGone) {
-                steps.add(new Step.AdvanceHealing(stream, peer));
+                steps.add(new Step.AdvanceRecovery(stream, peer));
             }
         });
         if (stream.replicas().isDiverted()) {
             // A peer that is wanted back may be dropping its copy: it comes in again only once that is done.
             boolean isDropping = stream.replicas().destination().stream()
-                    .anyMatch(peer -> stream.replicas().healing().get(peer) == Healing.RETIRED);
+                    .anyMatch(peer -> stream.replicas().recovery().get(peer) == Recovery.RETIRED);
             return steps.isEmpty() && !isDropping ? List.of(new Step.ReportHalted(stream)) : steps;
         }
         next(now, stream, current)
@@ -47,9 +47,9 @@ final class StreamMembers {
     }
 
     /** A leader that is to leave the group is taken out by its successor. */
-    private static Optional<Step> handOver(Situation now, StreamAssignment stream, List<Peer> current) {
-        Healing phase = stream.replicas().healing().get(now.self());
-        if (phase != Healing.RETIRING && phase != Healing.REMOVING) {
+    private static Optional<Step> handOver(PlanInput now, StreamAssignment stream, List<Peer> current) {
+        Recovery phase = stream.replicas().recovery().get(now.self());
+        if (phase != Recovery.RETIRING && phase != Recovery.REMOVING) {
             return Optional.empty();
         }
         return current.stream()
@@ -61,10 +61,10 @@ final class StreamMembers {
     }
 
     /** One voter comes or goes. */
-    private static Optional<List<Peer>> next(Situation now, StreamAssignment stream, List<Peer> current) {
+    private static Optional<List<Peer>> next(PlanInput now, StreamAssignment stream, List<Peer> current) {
         List<PeerId> wanted = stream.replicas().members();
         List<PeerId> members = current.stream().map(Peer::id).toList();
-        Predicate<PeerId> isRetiring = id -> stream.replicas().healing().get(id) == Healing.RETIRING;
+        Predicate<PeerId> isRetiring = id -> stream.replicas().recovery().get(id) == Recovery.RETIRING;
         // A member that runs may be needed while another one is down: then its successor comes first, or it stays for
         // now.
         List<PeerId> running =
@@ -99,14 +99,14 @@ final class StreamMembers {
     }
 
     /** A node that was removed from the cluster may still run its replicas; a damaged copy or a former store doesn't. */
-    private static boolean runs(Situation now, StreamAssignment stream, PeerId id) {
+    private static boolean runs(PlanInput now, StreamAssignment stream, PeerId id) {
         boolean isSound =
-                now.image().isMember(id) && stream.replicas().healing().get(id) != Healing.REMOVING;
+                now.image().isMember(id) && stream.replicas().recovery().get(id) != Recovery.REMOVING;
         return now.live().contains(id.node())
                 && (isSound || !now.image().nodes().containsKey(id.node()));
     }
 
-    private static Optional<Peer> peer(Situation now, PeerId id) {
+    private static Optional<Peer> peer(PlanInput now, PeerId id) {
         return Optional.ofNullable(now.image().nodes().get(id.node()))
                 .map(NodeEntry::raft)
                 .filter(raft -> raft.id().equals(id))

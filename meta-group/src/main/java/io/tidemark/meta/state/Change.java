@@ -1,20 +1,20 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.StreamId;
-import io.tidemark.meta.Streams;
 import io.tidemark.meta.command.ClusterRow;
 import io.tidemark.meta.command.RowCodec;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Streams;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.DesiredConsumer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -143,7 +143,7 @@ final class Change {
         GroupId former = Objects.requireNonNull(stream.replicas().former());
         bury(stream, Tombstone.idIn(former, stream.id()), former, new Holding("", "", List.of()));
         Replicas settled = stream.replicas().settled();
-        putStream(stream.with(featureLevel >= 7 ? settled.withoutFounders() : settled));
+        putStream(stream.with(featureLevel >= 7 ? settled.withoutInitialMembers() : settled));
     }
 
     private void bury(StreamAssignment stream, StreamId id, GroupId group, Holding held) {
@@ -162,14 +162,14 @@ final class Change {
     /** The peers that may hold data of the stream's former group, where that has no streams left to name them. */
     private Collection<PeerId> mayHold(Replicas own) {
         Set<PeerId> holders = new TreeSet<>(own.holders());
-        for (PeerId founder : own.founders()) {
-            NodeEntry node = nodes.get(founder.node());
-            holders.add(node == null ? founder : node.raft().id());
+        for (PeerId initialMember : own.initialMembers()) {
+            NodeEntry node = nodes.get(initialMember.node());
+            holders.add(node == null ? initialMember : node.raft().id());
         }
         return holders;
     }
 
-    void putConsumer(StreamAssignment stream, WantedConsumer consumer) {
+    void putConsumer(StreamAssignment stream, DesiredConsumer consumer) {
         batch.put(
                 MetaTables.META,
                 MetaTables.consumer(stream.number(), consumer.config().name()),
@@ -200,7 +200,7 @@ final class Change {
     MetaImage commit() {
         ClusterRow row = new ClusterRow(revision(), clusterId, featureLevel, lastStreamNumber);
         batch.put(MetaTables.META, MetaTables.CLUSTER, RowCodec.encode(row));
-        Repeats.forget(batch, revision());
+        CommandDeduplication.forget(batch, revision());
         return new MetaImage(
                 revision(),
                 clusterId,

@@ -1,16 +1,16 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCodec;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.PeerId;
@@ -19,14 +19,14 @@ import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfigRules;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfigRules;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfigRules;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRules;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     /** A cache of the rows. */
     private MetaImage image = MetaImage.EMPTY;
 
-    private Repeats repeats = new Repeats(0);
+    private CommandDeduplication repeats = new CommandDeduplication(0);
 
     private volatile MetaImage opened = MetaImage.EMPTY;
     private final TakenSubjects taken = new TakenSubjects();
@@ -54,7 +54,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     public void open(GroupStore store) {
         image = MetaTables.image(store);
         opened = image;
-        repeats = new Repeats(image.revision());
+        repeats = new CommandDeduplication(image.revision());
         taken.follow(image.streams());
     }
 
@@ -85,7 +85,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             case DELETE_CONSUMER -> deleteConsumer((MetaCommand.DeleteConsumer) command, batch);
             case REPORT_DESTROYED -> reportDestroyed((MetaCommand.ReportDestroyed) command, batch);
             case REPORT_DAMAGED -> reportDamaged((MetaCommand.ReportDamaged) command, batch);
-            case ADVANCE_HEALING -> advanceHealing((MetaCommand.AdvanceHealing) command, batch);
+            case ADVANCE_HEALING -> advanceRecovery((MetaCommand.AdvanceRecovery) command, batch);
             case REPORT_APPLIED -> reportApplied((MetaCommand.ReportApplied) command, batch);
             case REPORT_DROPPED -> reportDropped((MetaCommand.ReportDropped) command, batch);
             case REPORT_SETTLED -> reportSettled((MetaCommand.ReportSettled) command, batch);
@@ -95,7 +95,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     }
 
     private Outcome<MetaReply, MetaEffect> once(Position position, MetaCommand.Once command, WriteBatch batch) {
-        if (!Repeats.canTell(command, image.revision())) {
+        if (!CommandDeduplication.canTell(command, image.revision())) {
             return refused(JetStreamApiError.SYSTEM_UNAVAILABLE);
         }
         Optional<MetaReply> answered = repeats.find(batch, command, image.revision());
@@ -115,8 +115,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         }
         Change change = new Change(image, batch);
         change.clusterId(command.clusterId());
-        change.featureLevel(command.founder().featureLevel());
-        change.putNode(command.founder());
+        change.featureLevel(command.initialMember().featureLevel());
+        change.putNode(command.initialMember());
         return done(change);
     }
 
@@ -156,7 +156,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
                     : refused(JetStreamApiError.STREAM_NAME_IN_USE);
         }
         Optional<Rejected> reason =
-                Catalogue.refuseNewStream(image, taken, command.account(), config, command.maxStreams());
+                AssetRules.refuseNewStream(image, taken, command.account(), config, command.maxStreams());
         if (reason.isPresent()) {
             return refused(reason.get());
         }
@@ -170,12 +170,12 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
                 command.id(),
                 change.nextStreamNumber(),
                 neighbour.map(StreamAssignment::group).orElse(command.group()),
-                neighbour.map(StreamAssignment::replicas).orElseGet(() -> Replicas.founding(peers, change.revision())),
+                neighbour.map(StreamAssignment::replicas).orElseGet(() -> Replicas.bootstrap(peers, change.revision())),
                 command.account(),
                 config,
                 position.timeNanos(),
                 change.revision(),
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
         change.putStream(stream);
         return created(change, stream, "");
@@ -212,7 +212,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(
                     JetStreamApiError.STREAM_INVALID_CONFIG.with("num_replicas has changed meanwhile: try again"));
         }
-        Optional<Rejected> reason = Catalogue.refuseUpdate(taken, stream, config);
+        Optional<Rejected> reason = AssetRules.refuseUpdate(taken, stream, config);
         if (reason.isPresent()) {
             return refused(reason.get());
         }
@@ -234,7 +234,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
                     "the stream's replicas or the cluster's nodes have changed meanwhile: try again"));
         }
         StreamConfig config = command.config();
-        Optional<Rejected> reason = config == null ? Optional.empty() : Catalogue.refuseUpdate(taken, stream, config);
+        Optional<Rejected> reason = config == null ? Optional.empty() : AssetRules.refuseUpdate(taken, stream, config);
         if (reason.isPresent()) {
             return refused(reason.get());
         }
@@ -253,7 +253,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return updated(change, stream, "");
         }
         if (stream.replicas().former() != null
-                || stream.replicas().healing().values().stream().anyMatch(phase -> phase != Replicas.Healing.RETIRED)) {
+                || stream.replicas().recovery().values().stream()
+                        .anyMatch(phase -> phase != Replicas.Recovery.RETIRED)) {
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
                     "a copy of the stream is being repaired or moved: try again"));
         }
@@ -307,7 +308,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         if (stream.isEmpty()) {
             return refused(JetStreamApiError.STREAM_NOT_FOUND);
         }
-        WantedConsumer present = stream.get().consumers().get(command.config().name());
+        DesiredConsumer present = stream.get().consumers().get(command.config().name());
         return present == null
                 ? createConsumer(position, stream.get(), command, batch)
                 : updateConsumer(stream.get(), present, command, batch);
@@ -321,19 +322,19 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         if (command.action() == MetaCommand.PutConsumer.Action.PAUSE) {
             return refused(JetStreamApiError.CONSUMER_NOT_FOUND);
         }
-        Optional<Rejected> reason = Catalogue.refuseNewConsumer(stream, command.config(), command.maxConsumers())
-                .or(() -> Catalogue.refuseDeadLetters(image, stream, null, command.config()));
+        Optional<Rejected> reason = AssetRules.refuseNewConsumer(stream, command.config(), command.maxConsumers())
+                .or(() -> AssetRules.refuseDeadLetters(image, stream, null, command.config()));
         if (reason.isPresent()) {
             return refused(reason.get());
         }
         Change change = new Change(image, batch);
         change.putConsumer(
-                stream, new WantedConsumer(command.id(), command.config(), position.timeNanos(), change.revision()));
+                stream, new DesiredConsumer(command.id(), command.config(), position.timeNanos(), change.revision()));
         return created(change, stream, command.id());
     }
 
     private Outcome<MetaReply, MetaEffect> updateConsumer(
-            StreamAssignment stream, WantedConsumer present, MetaCommand.PutConsumer command, WriteBatch batch) {
+            StreamAssignment stream, DesiredConsumer present, MetaCommand.PutConsumer command, WriteBatch batch) {
         ConsumerConfig config = command.action() == MetaCommand.PutConsumer.Action.PAUSE
                 ? ConsumerConfigRules.paused(present.config(), command.config().pauseUntilNanos())
                 : ConsumerConfigRules.paused(command.config(), present.config().pauseUntilNanos());
@@ -350,8 +351,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.CONSUMER_NAME_IN_USE);
         }
         Optional<Rejected> reason = ConsumerConfigRules.checkUpdate(present.config(), config)
-                .or(() -> Catalogue.refuseSharing(stream, config))
-                .or(() -> Catalogue.refuseDeadLetters(image, stream, present.config(), config));
+                .or(() -> AssetRules.refuseSharing(stream, config))
+                .or(() -> AssetRules.refuseDeadLetters(image, stream, present.config(), config));
         if (reason.isPresent()) {
             return refused(reason.get());
         }
@@ -359,11 +360,11 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         // then meets another revision than the one it was decided at.
         Change change = new Change(image, batch);
         change.putConsumer(
-                stream, new WantedConsumer(present.id(), config, present.createdAtNanos(), change.revision()));
+                stream, new DesiredConsumer(present.id(), config, present.createdAtNanos(), change.revision()));
         return updated(change, stream, present.id());
     }
 
-    private static boolean movesUnseen(WantedConsumer present, MetaCommand.PutConsumer command) {
+    private static boolean movesUnseen(DesiredConsumer present, MetaCommand.PutConsumer command) {
         String subject = present.config().push().deliverSubject();
         return command.seenRevision() != MetaCommand.PutConsumer.ANY
                 && command.seenRevision() != present.revision()
@@ -376,7 +377,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         if (stream.isEmpty()) {
             return refused(JetStreamApiError.STREAM_NOT_FOUND);
         }
-        WantedConsumer consumer = stream.get().consumers().withId(command.consumerId());
+        DesiredConsumer consumer = stream.get().consumers().withId(command.consumerId());
         if (consumer == null) {
             return refused(JetStreamApiError.CONSUMER_NOT_FOUND);
         }
@@ -430,13 +431,14 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(reason.get()));
         }
         Change change = new Change(image, batch);
-        change.putReplicas(stream.get(), replicas.with(command.peer(), Replicas.Healing.REMOVING, change.revision()));
+        change.putReplicas(stream.get(), replicas.with(command.peer(), Replicas.Recovery.REMOVING, change.revision()));
         return done(change);
     }
 
-    private Outcome<MetaReply, MetaEffect> advanceHealing(MetaCommand.AdvanceHealing command, WriteBatch batch) {
+    private Outcome<MetaReply, MetaEffect> advanceRecovery(MetaCommand.AdvanceRecovery command, WriteBatch batch) {
         Optional<StreamAssignment> stream = find(command.id());
-        Replicas.Healing phase = stream.map(known -> known.replicas().healing().get(command.peer()))
+        Replicas.Recovery phase = stream.map(
+                        known -> known.replicas().recovery().get(command.peer()))
                 .orElse(null);
         if (stream.isEmpty() || phase == null || stream.get().replicas().revision() != command.replicasRevision()) {
             return unchanged();

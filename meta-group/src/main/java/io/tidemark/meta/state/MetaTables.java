@@ -1,13 +1,13 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.ClusterRow;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.RowCodec;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
@@ -15,8 +15,8 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -90,17 +90,17 @@ public final class MetaTables {
             NodeEntry node = RowCodec.decodeNode(value);
             nodes.put(node.name(), node);
         });
-        TreeMap<Integer, WantedConsumers> consumers = new TreeMap<>();
+        TreeMap<Integer, DesiredConsumers> consumers = new TreeMap<>();
         each(reads, CONSUMERS, (key, value) -> {
-            WantedConsumer consumer = RowCodec.decodeConsumer(value);
+            DesiredConsumer consumer = RowCodec.decodeConsumer(value);
             consumers.compute(
                     new BytesReader(key).i32(),
-                    (number, others) -> (others == null ? WantedConsumers.NONE : others).with(consumer));
+                    (number, others) -> (others == null ? DesiredConsumers.NONE : others).with(consumer));
         });
         TreeMap<Integer, StreamAssignment> streams = new TreeMap<>();
         each(reads, STREAMS, (key, value) -> {
             int number = new BytesReader(key).i32();
-            WantedConsumers of = consumers.getOrDefault(number, WantedConsumers.NONE);
+            DesiredConsumers of = consumers.getOrDefault(number, DesiredConsumers.NONE);
             streams.put(number, RowCodec.decodeStream(value, of));
         });
         SortedMap<StreamId, Tombstone> tombstones = Change.sortedById();
@@ -136,8 +136,8 @@ public final class MetaTables {
     /** Whether a copy of the command has changed something already. */
     public static boolean wasDone(Reads reads, MetaCommand.Once command) {
         long revision = revision(reads);
-        return Repeats.canTell(command, revision)
-                && Repeats.answer(reads, command, revision).isPresent();
+        return CommandDeduplication.canTell(command, revision)
+                && CommandDeduplication.answer(reads, command, revision).isPresent();
     }
 
     private static void each(Reads reads, Bytes prefix, BiConsumer<Bytes, Bytes> row) {

@@ -1,13 +1,13 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamPlacement;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -44,14 +44,14 @@ final class Moves {
 
     /** The replicas once a peer is lost. An evacuation that can't go on without its target turns back: nobody can cancel it. */
     static Replicas without(Replicas replicas, PeerId lost, long revision) {
-        Replicas next = replicas.with(lost, Healing.REMOVING, revision);
-        if (replicas.move() != null || replicas.healing().get(lost) != Healing.JOINING || !next.hasLostMajority()) {
+        Replicas next = replicas.with(lost, Recovery.REMOVING, revision);
+        if (replicas.move() != null || replicas.recovery().get(lost) != Recovery.JOINING || !next.hasLostMajority()) {
             return next;
         }
         List<PeerId> origin = replicas.holders().stream()
                 .filter(peer -> {
-                    Healing phase = replicas.healing().get(peer);
-                    return phase != Healing.JOINING && phase != Healing.RETIRED;
+                    Recovery phase = replicas.recovery().get(peer);
+                    return phase != Recovery.JOINING && phase != Recovery.RETIRED;
                 })
                 .toList();
         return origin.size() != replicas.peers().size()
@@ -67,10 +67,10 @@ final class Moves {
         List<PeerId> peers = destination(image, halted);
         Replicas next = halted.moved(peers, revision);
         for (PeerId peer : next.holders()) {
-            if (!peers.contains(peer) && halted.healing().get(peer) == Healing.JOINING) {
-                next = next.with(peer, Healing.RETIRED, revision);
+            if (!peers.contains(peer) && halted.recovery().get(peer) == Recovery.JOINING) {
+                next = next.with(peer, Recovery.RETIRED, revision);
             } else if (peers.contains(peer) && !image.isMember(peer)) {
-                next = next.with(peer, Healing.REMOVING, revision);
+                next = next.with(peer, Recovery.REMOVING, revision);
             }
         }
         return next.during(Objects.requireNonNull(halted.move()).diverted(List.of()), revision);

@@ -1,10 +1,10 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Streams;
-import io.tidemark.stream.model.FilterTree;
-import io.tidemark.stream.model.Subject;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Streams;
+import io.tidemark.stream.model.subject.FilterTree;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,17 +3,17 @@ package io.tidemark.meta.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Move;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
-import io.tidemark.meta.Successor;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StoreLimits;
+import io.tidemark.stream.model.config.StoreLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ class MetaCodecGoldenTest {
             new MetaCommand.ReportDestroyed(STREAM, Samples.peer("n3")),
             new MetaCommand.RaiseFeatureLevel(2),
             new MetaCommand.ReportDamaged(STREAM, Samples.peer("n3"), 12),
-            new MetaCommand.AdvanceHealing(STREAM, Samples.peer("n3"), 13),
+            new MetaCommand.AdvanceRecovery(STREAM, Samples.peer("n3"), 13),
             new MetaCommand.ReportApplied(STREAM, 14),
             new MetaCommand.Once("feed", 15, new MetaCommand.DeleteStream(STREAM)),
             new MetaCommand.PlaceStream(

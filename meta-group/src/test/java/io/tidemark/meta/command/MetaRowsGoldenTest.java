@@ -2,16 +2,16 @@ package io.tidemark.meta.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.GivenUp;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.ReleasedSubjects;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class MetaRowsGoldenTest {
             new Replicas(
                     List.of(Samples.peer("n1"), Samples.peer("n2")),
                     List.of(Samples.peer("n1"), Samples.peer("n3")),
-                    new TreeMap<>(Map.of(Samples.peer("n2"), Healing.REMOVING)),
+                    new TreeMap<>(Map.of(Samples.peer("n2"), Recovery.REMOVING)),
                     11,
                     Samples.group(3),
                     null),
@@ -46,10 +46,10 @@ final class MetaRowsGoldenTest {
             Samples.stream("ORDERS", "orders.>"),
             CREATED,
             12,
-            WantedConsumers.NONE,
-            List.of(new GivenUp(9, List.of("returns"))));
-    private static final WantedConsumer CONSUMER =
-            new WantedConsumer("c0ffee", Samples.consumer("worker", "orders.eu"), CREATED, 12);
+            DesiredConsumers.NONE,
+            List.of(new ReleasedSubjects(9, List.of("returns"))));
+    private static final DesiredConsumer CONSUMER =
+            new DesiredConsumer("c0ffee", Samples.consumer("worker", "orders.eu"), CREATED, 12);
 
     @Test
     void everyRowKeepsItsBytes() throws IOException {
@@ -69,7 +69,7 @@ final class MetaRowsGoldenTest {
     void everyRowIsReadBack() {
         assertThat(RowCodec.decodeCluster(RowCodec.encode(CLUSTER))).isEqualTo(CLUSTER);
         assertThat(RowCodec.decodeNode(RowCodec.encode(NODE))).isEqualTo(NODE);
-        assertThat(RowCodec.decodeStream(RowCodec.encode(STREAM), WantedConsumers.NONE))
+        assertThat(RowCodec.decodeStream(RowCodec.encode(STREAM), DesiredConsumers.NONE))
                 .isEqualTo(STREAM);
         assertThat(RowCodec.decodeConsumer(RowCodec.encode(CONSUMER))).isEqualTo(CONSUMER);
     }

@@ -3,19 +3,19 @@ package io.tidemark.meta.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StoreLimits;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.model.StreamPlacement;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -241,12 +241,12 @@ class PlacementTest {
                 new StreamId("stream-" + streams),
                 streams,
                 Samples.group(streams),
-                Replicas.founding(peers, 1),
+                Replicas.bootstrap(peers, 1),
                 Samples.ACCOUNT,
                 Samples.stream("S" + streams),
                 0,
                 1,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
     }
 }

@@ -2,18 +2,18 @@ package io.tidemark.meta.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.Capacity;
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.Capacity;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,7 @@ class SharedGroupsTest {
     void aGroupThatIsBeingMovedIsLeftAlone() {
         fill();
         streams.replaceAll((number, stream) ->
-                number == 7 ? stream : stream.with(stream.replicas().with(Samples.peer("n2"), Healing.JOINING, 9)));
+                number == 7 ? stream : stream.with(stream.replicas().with(Samples.peer("n2"), Recovery.JOINING, 9)));
 
         assertThat(choose()).contains(Samples.group(7));
     }
@@ -123,12 +123,12 @@ class SharedGroupsTest {
                         new StreamId("stream-" + number),
                         number,
                         Samples.group(group),
-                        Replicas.founding(PEERS, 1),
+                        Replicas.bootstrap(PEERS, 1),
                         Samples.ACCOUNT,
                         Samples.replicated(Samples.stream("S" + number, "s." + number), 3),
                         0,
                         1,
-                        WantedConsumers.NONE,
+                        DesiredConsumers.NONE,
                         List.of()));
     }
 }

@@ -2,14 +2,14 @@ package io.tidemark.meta.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Replicas;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumers;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -45,12 +45,12 @@ class TakeoverTest {
                 new StreamId(name),
                 name.length(),
                 Samples.group(name.length()),
-                Replicas.founding(List.of(peers).stream().map(Samples::peer).toList(), 1),
+                Replicas.bootstrap(List.of(peers).stream().map(Samples::peer).toList(), 1),
                 Samples.ACCOUNT,
                 Samples.stream(name),
                 0,
                 1,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
     }
 }

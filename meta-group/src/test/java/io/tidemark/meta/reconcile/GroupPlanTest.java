@@ -5,20 +5,20 @@ import static io.tidemark.meta.Samples.node;
 import static io.tidemark.meta.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage;
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.WantedConsumers;
+import io.tidemark.stream.model.config.DesiredConsumers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -83,7 +83,7 @@ class GroupPlanTest {
 
     /** The one that never started is needed: its vote may be what the other sound copy lacks. */
     @Test
-    void aFounderJoinsThoseThatFormedTheGroupAlthoughOneOfThemIsLost() {
+    void aInitialMemberJoinsThoseThatFormedTheGroupAlthoughOneOfThemIsLost() {
         PeerId reborn = new PeerId("n2", "00000002");
         here.image = image(with(THREE.replicas().replaced(peer("n2"), reborn, 8)), nodesWith(reborn));
 
@@ -107,7 +107,7 @@ class GroupPlanTest {
         here.damaged = Set.of(group(1));
 
         assertThat(here.steps()).containsExactly(new Step.ReportDamaged(THREE));
-        here.healing("n1", Healing.REMOVING);
+        here.recovery("n1", Recovery.REMOVING);
         assertThat(here.steps()).isEmpty();
     }
 
@@ -123,7 +123,7 @@ class GroupPlanTest {
 
     @Test
     void aDamagedCopyIsDroppedOnceTheOthersHaveTakenItOut() {
-        here.healing("n1", Healing.REMOVED);
+        here.recovery("n1", Recovery.REMOVED);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
 
@@ -135,7 +135,7 @@ class GroupPlanTest {
     /** It may be from before a repair whose copy counts by now. */
     @Test
     void noCopyIsDroppedByTheWordOfAnImageThatMayBeOld() {
-        here.healing("n1", Healing.REMOVED);
+        here.recovery("n1", Recovery.REMOVED);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
         here.upToDate = false;
@@ -145,14 +145,14 @@ class GroupPlanTest {
 
     @Test
     void aCopyThatIsStagedStartsEmpty() {
-        here.healing("n1", Healing.STAGING);
+        here.recovery("n1", Recovery.STAGING);
 
         assertThat(here.steps()).containsExactly(new Step.Start(stream(), List.of()));
     }
 
     @Test
     void aCopyThatIsDamagedWhileItIsStagedIsReportedAgain() {
-        here.healing("n1", Healing.STAGING);
+        here.recovery("n1", Recovery.STAGING);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
 
@@ -167,7 +167,7 @@ class GroupPlanTest {
         assertThat(here.steps())
                 .containsExactly(new Step.SayDamaged(STREAM, "no majority of the stream's copies would be left"));
 
-        here.healing("n3", Healing.STAGING);
+        here.recovery("n3", Recovery.STAGING);
         assertThat(here.steps()).first().isInstanceOf(Step.SayDamaged.class);
     }
 
@@ -200,23 +200,23 @@ class GroupPlanTest {
     @Test
     void theLeaderTakesADamagedPeerOutAndSaysSo() {
         here.leads("n1", "n2", "n3");
-        here.healing("n3", Healing.REMOVING);
+        here.recovery("n3", Recovery.REMOVING);
 
         assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"))));
         here.leads("n1", "n2");
-        assertThat(here.steps()).containsExactly(new Step.AdvanceHealing(stream(), peer("n3")));
+        assertThat(here.steps()).containsExactly(new Step.AdvanceRecovery(stream(), peer("n3")));
     }
 
     @Test
     void theLeaderTakesInOnlyWhoHasDroppedTheDamagedCopy() {
         here.leads("n1", "n2");
-        here.healing("n3", Healing.REMOVED);
+        here.recovery("n3", Recovery.REMOVED);
 
         assertThat(here.steps()).isEmpty();
-        here.healing("n3", Healing.STAGING);
+        here.recovery("n3", Recovery.STAGING);
         assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"), voter("n3"))));
         here.leads("n1", "n2", "n3");
-        assertThat(here.steps()).containsExactly(new Step.AdvanceHealing(stream(), peer("n3")));
+        assertThat(here.steps()).containsExactly(new Step.AdvanceRecovery(stream(), peer("n3")));
     }
 
     @Test
@@ -234,7 +234,7 @@ class GroupPlanTest {
 
     /** It is restored from a backup that is older than the group: alone it would be the founders' majority. */
     @Test
-    void aFounderWithoutItsCopyDoesNotFormAGroupAgainThatHasGrown() {
+    void aInitialMemberWithoutItsCopyDoesNotFormAGroupAgainThatHasGrown() {
         List<PeerId> peers = List.of(peer("n1"), peer("n2"), peer("n3"));
         here.image = image(with(new Replicas(peers, List.of(peer("n1")), Map.of(), 8, null, null)));
 
@@ -246,7 +246,7 @@ class GroupPlanTest {
         PeerId reborn = new PeerId("n3", "00000002");
         here.leads("n1", "n2", "n3");
         here.image = image(
-                with(THREE.replicas().replaced(peer("n3"), reborn, 8).with(peer("n2"), Healing.REMOVING, 9)),
+                with(THREE.replicas().replaced(peer("n3"), reborn, 8).with(peer("n2"), Recovery.REMOVING, 9)),
                 nodesWith(reborn));
 
         assertThat(here.steps()).contains(change(List.of(voter("n1"), voter("n3"))));
@@ -394,7 +394,7 @@ class GroupPlanTest {
     @Test
     void aRemovedNodeThatRunsStaysInTheGroupWhileAnotherOneIsDown() {
         here.leads("n1", "n2", "n3");
-        here.image = image(with(THREE.replicas().with(peer("n3"), Healing.REMOVING, 8)), node("n1"), node("n2"));
+        here.image = image(with(THREE.replicas().with(peer("n3"), Recovery.REMOVING, 8)), node("n1"), node("n2"));
 
         here.live = Set.of("n1", "n3");
         assertThat(here.steps()).isEmpty();
@@ -414,7 +414,7 @@ class GroupPlanTest {
     @Test
     void aStreamsLeaderThatWasRemovedHandsOverInsteadOfRemovingItself() {
         here.leads("n1", "n2", "n3");
-        here.image = image(with(THREE.replicas().with(peer("n1"), Healing.REMOVING, 8)), node("n2"), node("n3"));
+        here.image = image(with(THREE.replicas().with(peer("n1"), Recovery.REMOVING, 8)), node("n2"), node("n3"));
 
         assertThat(here.steps()).containsExactly(new Step.HandOver(group(1), peer("n2")));
     }
@@ -428,7 +428,7 @@ class GroupPlanTest {
         here.leads("n1", "n3");
         assertThat(here.steps())
                 .containsExactly(
-                        new Step.AdvanceHealing(stream(), peer("n2")), new Step.HandOver(group(1), peer("n3")));
+                        new Step.AdvanceRecovery(stream(), peer("n2")), new Step.HandOver(group(1), peer("n3")));
     }
 
     @Test
@@ -439,7 +439,7 @@ class GroupPlanTest {
         here.image = image(with(leaving));
         assertThat(here.steps()).isEmpty();
 
-        here.image = image(with(leaving.with(peer("n1"), Healing.RETIRED, 9)));
+        here.image = image(with(leaving.with(peer("n1"), Recovery.RETIRED, 9)));
         assertThat(here.steps()).containsExactly(new Step.Stop(group(1)));
         here.running = Set.of();
         assertThat(here.steps()).containsExactly(new Step.Leave(stream()));
@@ -541,12 +541,12 @@ class GroupPlanTest {
                 new StreamId("stream-1"),
                 1,
                 group(1),
-                Replicas.founding(List.of(peers).stream().map(Samples::peer).toList(), 5),
+                Replicas.bootstrap(List.of(peers).stream().map(Samples::peer).toList(), 5),
                 Samples.ACCOUNT,
                 Samples.stream("A", "a"),
                 0,
                 5,
-                WantedConsumers.NONE,
+                DesiredConsumers.NONE,
                 List.of());
     }
 
@@ -579,7 +579,7 @@ class GroupPlanTest {
         private List<Peer> members = List.of();
 
         /** A stream of three, one of which is being repaired. */
-        private void healing(String name, Healing phase) {
+        private void recovery(String name, Recovery phase) {
             image = image(with(THREE.replicas().with(peer(name), phase, 8)));
         }
 
@@ -592,7 +592,7 @@ class GroupPlanTest {
         }
 
         private List<Step> steps() {
-            return GroupPlan.steps(new Situation(
+            return GroupPlan.steps(new PlanInput(
                     image,
                     upToDate,
                     self,
@@ -603,7 +603,7 @@ class GroupPlanTest {
                     whole,
                     live,
                     PlacementPolicy.of(1, ""),
-                    new Situation.MetaMembers(META, leads, members)));
+                    new PlanInput.MetaMembers(META, leads, members)));
         }
     }
 }

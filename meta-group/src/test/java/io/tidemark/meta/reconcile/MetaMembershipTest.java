@@ -2,8 +2,8 @@ package io.tidemark.meta.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.Samples;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.Arrays;

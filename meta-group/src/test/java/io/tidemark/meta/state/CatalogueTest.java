@@ -6,19 +6,19 @@ import static io.tidemark.meta.Samples.putConsumer;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamOriginRules;
-import io.tidemark.stream.model.WantedConsumer;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamOriginRules;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,7 +154,7 @@ class CatalogueTest {
         assertThat(meta.apply(putConsumer(1, "y", consumer("C", "", AckPolicy.ALL, 0), Action.UPDATE)))
                 .isInstanceOf(MetaReply.Refused.class);
 
-        WantedConsumer kept = Objects.requireNonNull(
+        DesiredConsumer kept = Objects.requireNonNull(
                 meta.image().stream(1).orElseThrow().consumers().get("C"));
         assertThat(kept.id()).isEqualTo("x");
         assertThat(kept.config()).isEqualTo(described);

@@ -4,12 +4,12 @@ import static io.tidemark.meta.Samples.createStream;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.GivenUp;
-import io.tidemark.meta.MetaImage.StreamAssignment;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.ReleasedSubjects;
+import io.tidemark.meta.image.StreamId;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -32,7 +32,7 @@ class GivenUpTest {
     void anUpdateRemembersWhatItTook() {
         update("a", "d");
 
-        assertThat(only().givenUp()).containsExactly(new GivenUp(3, List.of("b", "c")));
+        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(3, List.of("b", "c")));
         assertThat(only().givenUpAt()).isEqualTo(3);
     }
 
@@ -50,7 +50,7 @@ class GivenUpTest {
         update("a");
 
         assertThat(report(3)).isEqualTo(new MetaReply.Done(5));
-        assertThat(only().givenUp()).containsExactly(new GivenUp(4, List.of("b")));
+        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(4, List.of("b")));
 
         assertThat(report(9)).isEqualTo(new MetaReply.Done(6));
         assertThat(only().givenUp()).isEmpty();
@@ -92,7 +92,7 @@ class GivenUpTest {
         update(IntStream.range(0, 600).mapToObj(i -> "y." + i).toArray(String[]::new));
         update("a");
 
-        assertThat(only().givenUp()).containsExactly(new GivenUp(5, List.of(">")));
+        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(5, List.of(">")));
         report(5);
         assertThat(only().givenUp()).isEmpty();
     }

@@ -1,9 +1,9 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;

@@ -2,18 +2,18 @@ package io.tidemark.meta.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -143,7 +143,7 @@ class MetaStateMachineLawsTest {
                                 "s." + random.nextInt(4)),
                         ACTIONS.get(random.nextInt(3)));
             case 12 -> new MetaCommand.ReportDamaged(id, peer(random), random.nextInt(60));
-            case 13 -> new MetaCommand.AdvanceHealing(id, peer(random), random.nextInt(60));
+            case 13 -> new MetaCommand.AdvanceRecovery(id, peer(random), random.nextInt(60));
             case 14 -> new MetaCommand.ReportApplied(id, random.nextInt(COMMANDS));
             case 10 -> new MetaCommand.DeleteConsumer(id, "consumer-" + random.nextInt(9), random.nextInt(2));
             default ->

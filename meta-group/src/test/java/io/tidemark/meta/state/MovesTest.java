@@ -6,19 +6,19 @@ import static io.tidemark.meta.Samples.replicated;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.Takeover;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamPlacement;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +52,8 @@ class MovesTest {
 
         assertThat(meta.image().stream(1).orElseThrow().config().placement()).isEqualTo(StreamPlacement.ANYWHERE);
         assertThat(replicas().destination()).isEqualTo(ORIGIN);
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.RETIRING, peer("n4"), Healing.JOINING));
+        assertThat(replicas().recovery())
+                .isEqualTo(Map.of(peer("n3"), Recovery.RETIRING, peer("n4"), Recovery.JOINING));
     }
 
     @Test
@@ -61,12 +62,12 @@ class MovesTest {
         halt();
 
         assertThat(replicas().peers()).isEqualTo(ORIGIN);
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n4"), Healing.RETIRED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n4"), Recovery.RETIRED));
         assertThat(replicas().move()).isNull();
     }
 
     @Test
-    void aChangeThatWasUnderWayIsUndoneByAnother() {
+    void aChangeThatWasInFlightIsUndoneByAnother() {
         meta.apply(new MetaCommand.CancelMove(STREAM));
         long before = replicas().revision();
         advance("n4", "n3", "n3");
@@ -75,7 +76,8 @@ class MovesTest {
 
         halt();
 
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.JOINING, peer("n4"), Healing.RETIRING));
+        assertThat(replicas().recovery())
+                .isEqualTo(Map.of(peer("n3"), Recovery.JOINING, peer("n4"), Recovery.RETIRING));
     }
 
     @Test
@@ -121,7 +123,7 @@ class MovesTest {
 
     private void advance(String... nodes) {
         for (String node : nodes) {
-            meta.apply(new MetaCommand.AdvanceHealing(
+            meta.apply(new MetaCommand.AdvanceRecovery(
                     STREAM, peer(node), replicas().revision()));
         }
     }

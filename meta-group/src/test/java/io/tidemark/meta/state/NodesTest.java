@@ -5,12 +5,12 @@ import static io.tidemark.meta.Samples.peer;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.Holding;
-import io.tidemark.meta.MetaImage.NodeEntry;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.Holding;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.List;

@@ -5,14 +5,14 @@ import static io.tidemark.meta.Samples.peer;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Replicas;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Replicas;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.List;
@@ -38,15 +38,15 @@ class RepairTest {
     @Test
     void aDamagedCopyIsRemovedThenDroppedThenStaged() {
         assertThat(report(peer("n3"))).isInstanceOf(MetaReply.Done.class);
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.REMOVING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
 
         advance(peer("n3"));
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.REMOVED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVED));
         advance(peer("n3"));
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.STAGING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.STAGING));
         advance(peer("n3"));
 
-        assertThat(replicas().healing()).isEmpty();
+        assertThat(replicas().recovery()).isEmpty();
         assertThat(replicas().peers()).containsExactly(peer("n1"), peer("n2"), peer("n3"));
     }
 
@@ -57,7 +57,7 @@ class RepairTest {
         meta.apply(createStream(2, stream("B", "b"), "n1", "n2", "n3"));
 
         assertThat(replicas(2))
-                .isEqualTo(Replicas.founding(
+                .isEqualTo(Replicas.bootstrap(
                         List.of(peer("n1"), peer("n2"), REBORN), replicas(2).revision()));
     }
 
@@ -72,7 +72,7 @@ class RepairTest {
         report(peer("n3"));
 
         assertThat(report(peer("n2"))).isInstanceOf(MetaReply.Refused.class);
-        assertThat(replicas().healing()).containsOnlyKeys(peer("n3"));
+        assertThat(replicas().recovery()).containsOnlyKeys(peer("n3"));
     }
 
     @Test
@@ -101,12 +101,12 @@ class RepairTest {
     void aStepThatIsReportedTwiceIsTakenOnce() {
         report(peer("n3"));
         MetaCommand removed =
-                new MetaCommand.AdvanceHealing(STREAM, peer("n3"), replicas().revision());
+                new MetaCommand.AdvanceRecovery(STREAM, peer("n3"), replicas().revision());
         meta.apply(removed);
 
         meta.apply(removed);
 
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.REMOVED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVED));
     }
 
     /** From the repair before: the copy that it is about has been replaced. */
@@ -120,7 +120,7 @@ class RepairTest {
         advance(peer("n3"));
 
         assertThat(meta.apply(late)).isInstanceOf(MetaReply.Refused.class);
-        assertThat(replicas().healing()).isEmpty();
+        assertThat(replicas().recovery()).isEmpty();
     }
 
     @Test
@@ -130,7 +130,7 @@ class RepairTest {
         advance(peer("n3"));
 
         assertThat(report(peer("n3"))).isInstanceOf(MetaReply.Done.class);
-        assertThat(replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.REMOVING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
     }
 
     @Test
@@ -138,22 +138,22 @@ class RepairTest {
         meta.apply(new MetaCommand.PutNode(reborn()));
 
         assertThat(replicas().peers()).containsExactly(peer("n1"), peer("n2"), REBORN);
-        assertThat(replicas().healing()).isEqualTo(Map.of(REBORN, Healing.STAGING));
-        assertThat(replicas().founders()).containsExactly(peer("n1"), peer("n2"), peer("n3"));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Recovery.STAGING));
+        assertThat(replicas().initialMembers()).containsExactly(peer("n1"), peer("n2"), peer("n3"));
         advance(REBORN);
-        assertThat(replicas().healing()).isEmpty();
+        assertThat(replicas().recovery()).isEmpty();
     }
 
     @Test
     void aNodeThatIsWipedDuringARepairIsStaged() {
         report(peer("n3"));
         MetaCommand removed =
-                new MetaCommand.AdvanceHealing(STREAM, peer("n3"), replicas().revision());
+                new MetaCommand.AdvanceRecovery(STREAM, peer("n3"), replicas().revision());
 
         meta.apply(new MetaCommand.PutNode(reborn()));
         meta.apply(removed);
 
-        assertThat(replicas().healing()).isEqualTo(Map.of(REBORN, Healing.STAGING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Recovery.STAGING));
     }
 
     @Test
@@ -182,7 +182,7 @@ class RepairTest {
     }
 
     private void advance(PeerId peer) {
-        meta.apply(new MetaCommand.AdvanceHealing(STREAM, peer, replicas().revision()));
+        meta.apply(new MetaCommand.AdvanceRecovery(STREAM, peer, replicas().revision()));
     }
 
     private Replicas replicas() {

@@ -9,7 +9,6 @@ import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaCommand.DeleteConsumer;
 import io.tidemark.meta.command.MetaCommand.DeleteStream;
@@ -18,10 +17,11 @@ import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaCommand.ReportDestroyed;
 import io.tidemark.meta.command.MetaCommand.UpdateStream;
 import io.tidemark.meta.command.MetaReply;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -131,10 +131,10 @@ class RepeatsTest {
         meta.apply(new DeleteStream(FIRST));
         meta.apply(new ReportDestroyed(FIRST, peer("n1")));
         meta.apply(createStream(2, stream("B", "b"), "n1"));
-        changeUntil(1 + Repeats.REMEMBERED_REVISIONS);
+        changeUntil(1 + CommandDeduplication.REMEMBERED_REVISIONS);
         changesNothing(meta, CREATE, CREATED);
 
-        changeUntil(2 + Repeats.REMEMBERED_REVISIONS);
+        changeUntil(2 + CommandDeduplication.REMEMBERED_REVISIONS);
 
         changesNothing(meta, CREATE, refused());
         assertThat(meta.content()).doesNotContainKey(MetaTables.once(2));

@@ -6,18 +6,18 @@ import static io.tidemark.meta.Samples.replicated;
 import static io.tidemark.meta.Samples.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.meta.MetaImage.NodeEntry;
-import io.tidemark.meta.MetaImage.StreamAssignment;
-import io.tidemark.meta.MetaImage.Tombstone;
-import io.tidemark.meta.Move;
-import io.tidemark.meta.Replicas.Healing;
 import io.tidemark.meta.Samples;
-import io.tidemark.meta.StreamId;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Move;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +62,7 @@ class SharingTest {
                 SECOND, peer("n3"), of(2).replicas().revision()));
 
         assertThat(of(1).replicas()).isEqualTo(of(2).replicas());
-        assertThat(of(1).replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.REMOVING));
+        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
     }
 
     @Test
@@ -80,13 +80,13 @@ class SharingTest {
         place(List.of(peer("n2")), group(9));
 
         assertThat(of(1).group()).isEqualTo(group(1));
-        assertThat(of(1).replicas().healing()).isEmpty();
+        assertThat(of(1).replicas().recovery()).isEmpty();
         assertThat(of(2).group()).isEqualTo(group(9));
         assertThat(of(2).replicas().former()).isEqualTo(group(1));
-        assertThat(of(2).replicas().founders()).isEqualTo(PEERS);
+        assertThat(of(2).replicas().initialMembers()).isEqualTo(PEERS);
         assertThat(of(2).replicas().peers()).containsExactly(peer("n2"));
-        assertThat(of(2).replicas().healing())
-                .isEqualTo(Map.of(peer("n1"), Healing.RETIRING, peer("n3"), Healing.RETIRING));
+        assertThat(of(2).replicas().recovery())
+                .isEqualTo(Map.of(peer("n1"), Recovery.RETIRING, peer("n3"), Recovery.RETIRING));
         create(3, group(9));
         assertThat(of(3).group()).isEqualTo(group(3));
 
@@ -100,7 +100,7 @@ class SharingTest {
 
     /** The seed is gone with the former group: a founder that is restored from an older backup would begin empty. */
     @Test
-    void fromLevelSevenOnASettledGroupHasNoFounders() {
+    void fromLevelSevenOnASettledGroupHasNoInitialMembers() {
         for (NodeEntry node : meta.image().nodes().values()) {
             meta.apply(new MetaCommand.PutNode(new NodeEntry(
                     node.name(),
@@ -116,7 +116,7 @@ class SharingTest {
 
         meta.apply(new MetaCommand.ReportSettled(SECOND));
 
-        assertThat(of(2).replicas().founders()).isEmpty();
+        assertThat(of(2).replicas().initialMembers()).isEmpty();
     }
 
     @Test
@@ -125,7 +125,7 @@ class SharingTest {
 
         assertThat(of(2).group()).isEqualTo(group(1));
         assertThat(of(1).replicas()).isEqualTo(of(2).replicas());
-        assertThat(of(1).replicas().healing()).isEqualTo(Map.of(peer("n3"), Healing.RETIRING));
+        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.RETIRING));
     }
 
     @Test

@@ -3,10 +3,13 @@ package io.tidemark.raft.ratis;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ReplicaExtent;
+import io.tidemark.raft.ratis.apply.GroupStateMachine;
+import io.tidemark.raft.ratis.apply.GroupTasks;
 import io.tidemark.raft.ratis.audit.Replica;
+import io.tidemark.raft.ratis.log.SegmentFile;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Reads;
 import java.io.FileNotFoundException;
@@ -65,7 +68,7 @@ record AuditedGroup<C extends Command, R, E>(
     }
 
     @Override
-    public Map<Integer, Holding> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> holdings(Reads content) {
         return spec.machine().holdings(content);
     }
 
@@ -85,7 +88,7 @@ record AuditedGroup<C extends Command, R, E>(
 
     @Override
     public void giveUp(String reason) {
-        host.healing().giveUp(group, reason);
+        host.recovery().giveUp(group, reason);
     }
 
     @Override
@@ -104,7 +107,7 @@ record AuditedGroup<C extends Command, R, E>(
         }
     }
 
-    /** A member with a damaged segment is opened again: {@link LogDoctor} judges the log then. */
+    /** A member with a damaged segment is opened again: {@code LogVerifier} judges the log then. */
     @Override
     public Optional<Segment> checkLogAfter(long index) throws IOException {
         SegmentFile segment = SegmentFile.list(log).stream()
@@ -123,7 +126,7 @@ record AuditedGroup<C extends Command, R, E>(
                 return Optional.empty();
             }
         } catch (FileNotFoundException | NoSuchFileException e) {
-            LOG.debug("purged meanwhile segment={}", segment.path());
+            LOG.debug("segment was purged during the scrub segment={}", segment.path());
         } catch (IOException e) {
             group.failed(e);
             return Optional.empty();

@@ -1,7 +1,7 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.Holding;
+import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Reads;
 import java.util.Map;
@@ -33,7 +33,7 @@ public interface ClusterFacts {
     }
 
     /** As {@link ReplicatedStateMachine#holdings}, for a group that can't be started. */
-    default Map<Integer, Holding> holdings(Reads content) {
+    default Map<Integer, ReplicaExtent> holdings(Reads content) {
         return Map.of();
     }
 

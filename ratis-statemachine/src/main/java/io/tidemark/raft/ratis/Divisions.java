@@ -3,6 +3,14 @@ package io.tidemark.raft.ratis;
 import io.tidemark.raft.DamagedGroupException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
+import io.tidemark.raft.ratis.disk.Disk;
+import io.tidemark.raft.ratis.log.AppliedPosition;
+import io.tidemark.raft.ratis.log.GroupFiles;
+import io.tidemark.raft.ratis.log.LogEndMarker;
+import io.tidemark.raft.ratis.log.LogVerifier;
+import io.tidemark.raft.ratis.log.SegmentDirectorySync;
+import io.tidemark.raft.ratis.log.StoredMembers;
+import io.tidemark.raft.ratis.replica.RatisCalls;
 import io.tidemark.storage.Reads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,14 +61,14 @@ final class Divisions {
      * @param content all of it durable
      */
     Examined examine(GroupId id, Reads content) throws IOException {
-        Applied applied = Applied.read(content);
+        AppliedPosition applied = AppliedPosition.read(content);
         long held = Math.max(applied.index(), examineLog(id, applied));
-        boolean needsSnapshot = files.hasJoined(id) && !Applied.isBegun(content);
+        boolean needsSnapshot = files.hasJoined(id) && !AppliedPosition.isBegun(content);
         if (needsSnapshot && held >= 0) {
             throw new DamagedGroupException(
                     "group " + id + ": its log has entries, but not the state that they follow");
         }
-        return new Examined(members(id, content, applied), new LogEnd(files.reached(id), held), needsSnapshot);
+        return new Examined(members(id, content, applied), new LogEndMarker(files.reached(id), held), needsSnapshot);
     }
 
     /**
@@ -69,12 +77,12 @@ final class Divisions {
      * @param members to start with; none where Ratis finds them in its files, or hears them from a leader
      * @param needsSnapshot the member has joined and holds nothing: only the founders know what the group's log began with
      */
-    record Examined(List<Peer> members, LogEnd end, boolean needsSnapshot) {}
+    record Examined(List<Peer> members, LogEndMarker end, boolean needsSnapshot) {}
 
-    private List<Peer> members(GroupId id, Reads content, Applied applied) throws IOException {
-        Optional<List<Peer>> founders = applied.index() < 0 ? files.founders(id) : Optional.empty();
-        if (founders.isPresent()) {
-            return founders.get();
+    private List<Peer> members(GroupId id, Reads content, AppliedPosition applied) throws IOException {
+        Optional<List<Peer>> initialMembers = applied.index() < 0 ? files.initialMembers(id) : Optional.empty();
+        if (initialMembers.isPresent()) {
+            return initialMembers.get();
         }
         Path log = files.log(id);
         if (StoredMembers.restore(content, log) || StoredMembers.isLogged(log, 0, Math.max(0, applied.index()))) {
@@ -86,11 +94,12 @@ final class Divisions {
     }
 
     /** Returns the last index; -1 for an empty log. */
-    private long examineLog(GroupId id, Applied applied) throws IOException {
+    private long examineLog(GroupId id, AppliedPosition applied) throws IOException {
         boolean distrusted = files.isLogDistrusted(id);
         long lastIndex;
         try {
-            lastIndex = new LogDoctor(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
+            lastIndex =
+                    new LogVerifier(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
         } catch (IOException e) {
             files.distrustLog(id); // After a sync that has failed, the next one succeeds and writes nothing.
             files.keepDistrust(id);
@@ -105,7 +114,7 @@ final class Divisions {
     /** Ratis reads the log and the content now. */
     void open(RatisGroup<?, ?, ?> group, Examined log) throws IOException {
         files.unlock(group.id());
-        group.watchLog(new SegmentNames(files.log(group.id()), disk, () -> calls.division(group.id())), log);
+        group.watchLog(new SegmentDirectorySync(files.log(group.id()), disk, () -> calls.division(group.id())), log);
         calls.add(group.id(), group.machine(), log.members());
         Division division = calls.division(group.id());
         if (division != null) {
@@ -128,7 +137,7 @@ final class Divisions {
         cutOff(id);
         group.machine().member().requests().shut();
         try {
-            new Closing(calls, List.of(group)).run(slow, () -> calls.remove(id));
+            new DivisionCloser(calls, List.of(group)).run(slow, () -> calls.remove(id));
         } catch (GroupMismatchException e) {
             LOG.debug("no such division group={}", id);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.raft.ratis;
 
+import io.tidemark.raft.ratis.log.AppliedPosition;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
@@ -34,6 +35,6 @@ public record GroupContent(long index, long rows, int checksum) {
                 }
             }
         }
-        return new GroupContent(Applied.read(range).index(), rows, (int) checksum.getValue());
+        return new GroupContent(AppliedPosition.read(range).index(), rows, (int) checksum.getValue());
     }
 }

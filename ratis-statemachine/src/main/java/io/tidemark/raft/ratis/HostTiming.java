@@ -1,7 +1,10 @@
 package io.tidemark.raft.ratis;
 
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.disk.Disk;
 import io.tidemark.raft.ratis.proto.ClockReading;
+import io.tidemark.raft.ratis.time.ClusterClock;
+import io.tidemark.raft.ratis.time.ElectionTimeout;
 import io.tidemark.raft.ratis.transport.Timing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +15,7 @@ import java.util.Map;
  *
  * @param groups the members that run on this node; only read here
  */
-record HostTiming(Map<GroupId, RatisGroup<?, ?, ?>> groups, ClusterClock clock, ElectionTime elections, Disk disk)
+record HostTiming(Map<GroupId, RatisGroup<?, ?, ?>> groups, ClusterClock clock, ElectionTimeout elections, Disk disk)
         implements Timing {
     /** Syncs a directory, and notes how long that takes. */
     void sync(Path directory) throws IOException {

@@ -2,6 +2,8 @@ package io.tidemark.raft.ratis;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.log.LastErasure;
+import io.tidemark.raft.ratis.log.RatisSettings;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,7 +36,7 @@ final class LogPadding {
     void look(Collection<RatisGroup<?, ?, ?>> groups, long nowNanos) {
         paddedAtNanos.values().removeIf(at -> nowNanos - at > PAUSE_NANOS);
         for (RatisGroup<?, ?, ?> group : groups) {
-            Erased erased = group.machine().erased();
+            LastErasure erased = group.machine().erased();
             if (erased.needsPadding()
                     && group.leadership().isLeader()
                     && group.featureLevel() >= FEATURE_LEVEL

@@ -10,10 +10,27 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.Leadership.Role;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.ratis.ProposedEntry.Proposal;
-import io.tidemark.raft.ratis.ReplicaState.Event;
+import io.tidemark.raft.ratis.apply.CorruptionReportingView;
+import io.tidemark.raft.ratis.apply.GroupStateMachine;
+import io.tidemark.raft.ratis.apply.ProposedEntry;
+import io.tidemark.raft.ratis.apply.ProposedEntry.Proposal;
 import io.tidemark.raft.ratis.audit.ReplicaAudit;
+import io.tidemark.raft.ratis.log.AppliedPosition;
+import io.tidemark.raft.ratis.log.LogEndMarker;
+import io.tidemark.raft.ratis.log.SegmentDirectorySync;
+import io.tidemark.raft.ratis.proposal.ByteBudget;
+import io.tidemark.raft.ratis.proposal.ProposalQueue;
+import io.tidemark.raft.ratis.proposal.ReadIndex;
 import io.tidemark.raft.ratis.proto.EntryHeader;
+import io.tidemark.raft.ratis.replica.Backoff;
+import io.tidemark.raft.ratis.replica.CatchUpState;
+import io.tidemark.raft.ratis.replica.CommitIndexBroadcast;
+import io.tidemark.raft.ratis.replica.LeaderProof;
+import io.tidemark.raft.ratis.replica.MemberHealth;
+import io.tidemark.raft.ratis.replica.MemberStatuses;
+import io.tidemark.raft.ratis.replica.RatisCalls;
+import io.tidemark.raft.ratis.replica.ReplicaState;
+import io.tidemark.raft.ratis.replica.ReplicaState.Event;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.View;
@@ -47,7 +64,7 @@ import org.slf4j.LoggerFactory;
 
 /** One group's member on this node. */
 final class RatisGroup<C extends Command, R, E>
-        implements Group<C, R>, ProposalQueue.Log<C, R>, TermRounds.Electorate, GroupStateMachine.Events {
+        implements Group<C, R>, ProposalQueue.Log<C, R>, ReadIndex.Electorate, GroupStateMachine.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroup.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final long BYTES_IN_FLIGHT_MAX = 10 << 20;
@@ -62,14 +79,14 @@ final class RatisGroup<C extends Command, R, E>
     private final RatisHost host;
     private final GroupStore store;
     private final ProposalQueue<C, R> queue;
-    private final TermRounds rounds = new TermRounds(this);
+    private final ReadIndex rounds = new ReadIndex(this);
     private volatile ReplicaState state = ReplicaState.RUNNING;
-    private final Retry retry = new Retry();
-    private final Backlog backlog = new Backlog();
+    private final Backoff retry = new Backoff();
+    private final CatchUpState backlog = new CatchUpState();
     private final MemberHealth health = new MemberHealth(System.nanoTime());
     private final MemberStatuses statuses = new MemberStatuses();
     private final LeaderProof leaderProof = new LeaderProof();
-    private final DiskWatch diskWatch;
+    private final DiskFailover diskWatch;
     private final ReplicaAudit audit;
     private final long drawnNumber = 1 + (RANDOM.nextLong() >>> 1);
 
@@ -78,10 +95,10 @@ final class RatisGroup<C extends Command, R, E>
 
     private volatile long readyTerm = -1;
     private volatile long leaderSinceNanos;
-    private volatile @Nullable RangeFetch fetch;
+    private volatile @Nullable SnapshotReceiver fetch;
     private volatile @Nullable Voters latestVoters;
-    private volatile @Nullable SegmentNames segmentNames;
-    private volatile @Nullable LogEnd logEnd;
+    private volatile @Nullable SegmentDirectorySync segmentNames;
+    private volatile @Nullable LogEndMarker logEnd;
     private volatile boolean joinedEmpty;
     private volatile boolean knowsTheTime;
     private volatile long beganEmptyUntilNanos = System.nanoTime();
@@ -100,8 +117,9 @@ final class RatisGroup<C extends Command, R, E>
         this.host = host;
         this.store = store;
         machine = new GroupStateMachine<>(spec, store, this);
-        diskWatch = new DiskWatch(spec.id(), spec.name(), host);
-        queue = new ProposalQueue<>(this, new Budget(BYTES_IN_FLIGHT_MAX, host.budget()), host.pace(), host.quick());
+        diskWatch = new DiskFailover(spec.id(), spec.name(), host);
+        queue = new ProposalQueue<>(
+                this, new ByteBudget(BYTES_IN_FLIGHT_MAX, host.budget()), host.pace(), host.quick());
         audit = host.audit(this, spec);
     }
 
@@ -253,16 +271,16 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     @Override
-    public void spreadCommit() {
+    public void broadcastCommit() {
         Division current = division();
         if (current != null && current.getInfo().isLeader() && !isOnlyVoter()) {
-            CommitSpread.begin(host.calls(), host.quick(), id(), current);
+            CommitIndexBroadcast.begin(host.calls(), host.quick(), id(), current);
         }
     }
 
     @Override
     public View localView() {
-        return new WatchedView(store.view(), this::failed);
+        return new CorruptionReportingView(store.view(), this::failed);
     }
 
     /** True if this member is the group's only voter. */
@@ -283,7 +301,7 @@ final class RatisGroup<C extends Command, R, E>
     @Override
     public ProposedEntry<C, R> entry(
             List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended) {
-        Applied applied = machine.applied();
+        AppliedPosition applied = machine.applied();
         // A log whose time is ahead of the clock goes on at half speed, so that the clock catches up.
         long nowNanos = System.nanoTime();
         long slowNanos = Math.max(lastStampNanos, applied.timeNanos()) + (nowNanos - stampedAtNanos) / 2;
@@ -293,7 +311,7 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     private EntryHeader header(long timeNanos) {
-        Applied applied = machine.applied();
+        AppliedPosition applied = machine.applied();
         return EntryHeader.newBuilder()
                 .setGroupNumber(applied.groupNumber() != 0 ? applied.groupNumber() : drawnNumber)
                 .setTerm(readyTerm)
@@ -410,7 +428,7 @@ final class RatisGroup<C extends Command, R, E>
                 }
             }
         }
-        RangeFetch running = fetch;
+        SnapshotReceiver running = fetch;
         if (running != null) {
             running.leaderIs(leadership().leader());
         }
@@ -437,7 +455,7 @@ final class RatisGroup<C extends Command, R, E>
                                 .anyMatch(peer -> peer.getId().toString().equals(self));
         on(heldBack ? Event.HELD_BACK_BY_RATIS : Event.RELEASED);
         if (heldBack) {
-            host.healing().reopen(this);
+            host.recovery().reopen(this);
         }
     }
 
@@ -447,10 +465,10 @@ final class RatisGroup<C extends Command, R, E>
             host.cluster().needsNewerBuild(String.valueOf(cause.getMessage()));
         }
         if (cause instanceof IOException) {
-            host.healing().logFailed(this);
+            host.recovery().logFailed(this);
         }
         if (!state.hasFailed()) {
-            host.healing().failed(this, cause); // Before anybody finds the member down, and opens it again.
+            host.recovery().failed(this, cause); // Before anybody finds the member down, and opens it again.
             on(Event.FAILURE);
             LOG.error("replica stopped group={} name={}", id(), name(), cause);
             later(() -> {
@@ -478,7 +496,7 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     /** Before each opening of the log. */
-    void watchLog(SegmentNames names, Divisions.Examined log) {
+    void watchLog(SegmentDirectorySync names, Divisions.Examined log) {
         segmentNames = names;
         logEnd = log.end();
         joinedEmpty = log.needsSnapshot();
@@ -491,13 +509,13 @@ final class RatisGroup<C extends Command, R, E>
 
     /** Whether the log was shorter when it was opened than it had been. */
     boolean hasLostLogEnd() {
-        LogEnd end = logEnd;
+        LogEndMarker end = logEnd;
         return end != null && end.isLost();
     }
 
     /** May wait for the disk. */
     void noteLogEnd() {
-        LogEnd end = logEnd;
+        LogEndMarker end = logEnd;
         if (end != null) {
             end.note(machine.applied().index(), hasCaughtUp());
         }
@@ -514,7 +532,7 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     /** When this member, being down, is opened again. */
-    Retry retry() {
+    Backoff retry() {
         return retry;
     }
 
@@ -558,7 +576,7 @@ final class RatisGroup<C extends Command, R, E>
         return leaderProof;
     }
 
-    Backlog backlog() {
+    CatchUpState backlog() {
         return backlog;
     }
 
@@ -571,7 +589,7 @@ final class RatisGroup<C extends Command, R, E>
         on(Event.STOP);
         host.audit().remove(audit);
         division = null;
-        RangeFetch running = fetch;
+        SnapshotReceiver running = fetch;
         if (running != null) {
             running.cancel("the member is stopped");
         }
@@ -582,7 +600,7 @@ final class RatisGroup<C extends Command, R, E>
     void renew() {
         division = null;
         on(Event.REOPEN);
-        RangeFetch running = fetch;
+        SnapshotReceiver running = fetch;
         if (running != null) {
             running.cancel("the member begins anew");
         }
@@ -599,14 +617,14 @@ final class RatisGroup<C extends Command, R, E>
             return CompletableFuture.failedFuture(GroupStateMachine.stopped());
         }
         LOG.info(
-                "install is asked for group={} name={} leader={} first={}",
+                "the leader requests a snapshot install group={} name={} leader={} first={}",
                 id(),
                 name(),
                 leader,
                 firstInLog.getIndex());
-        RangeFetch current = fetch;
+        SnapshotReceiver current = fetch;
         if (current == null) {
-            current = new RangeFetch(this, host.fetching());
+            current = new SnapshotReceiver(this, host.fetching());
             fetch = current;
         }
         return current.ask(leader, firstInLog.getIndex());
@@ -625,7 +643,7 @@ final class RatisGroup<C extends Command, R, E>
 
     /** The content was switched, and the leader that asked for it is gone before Ratis took notice. */
     private boolean isInstallForgotten() {
-        RangeFetch running = fetch;
+        SnapshotReceiver running = fetch;
         return running != null && running.isForgotten();
     }
 
@@ -642,7 +660,7 @@ final class RatisGroup<C extends Command, R, E>
         try {
             host.quick().execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("closing, nobody is told group={}", id());
+            LOG.debug("closing, the group's listener isn't notified group={}", id());
         }
     }
 

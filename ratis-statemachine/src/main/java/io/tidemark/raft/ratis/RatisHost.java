@@ -8,18 +8,37 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.raft.ratis.apply.CorruptionReportingView;
+import io.tidemark.raft.ratis.apply.GroupTasks;
 import io.tidemark.raft.ratis.audit.Audit;
 import io.tidemark.raft.ratis.audit.ReplicaAudit;
+import io.tidemark.raft.ratis.disk.Disk;
+import io.tidemark.raft.ratis.disk.DiskReserve;
+import io.tidemark.raft.ratis.disk.StoreFailureDetector;
+import io.tidemark.raft.ratis.log.AppliedPosition;
+import io.tidemark.raft.ratis.log.GroupFiles;
+import io.tidemark.raft.ratis.log.RatisSettings;
+import io.tidemark.raft.ratis.log.RatisVersion;
+import io.tidemark.raft.ratis.log.StaleDirectoryDetector;
+import io.tidemark.raft.ratis.proposal.ByteBudget;
+import io.tidemark.raft.ratis.proposal.InflightLimiter;
+import io.tidemark.raft.ratis.proposal.ProposalQueue;
+import io.tidemark.raft.ratis.replica.FirstElection;
+import io.tidemark.raft.ratis.replica.RatisCalls;
+import io.tidemark.raft.ratis.snapshot.SeedInstaller;
+import io.tidemark.raft.ratis.snapshot.SnapshotSender;
+import io.tidemark.raft.ratis.time.ClusterClock;
+import io.tidemark.raft.ratis.time.ElectionTimeout;
 import io.tidemark.raft.ratis.transport.TransportConfig;
 import io.tidemark.storage.CorruptException;
-import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
+import io.tidemark.storage.runtime.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -68,7 +87,7 @@ public final class RatisHost implements GroupHost {
     private static final int ENTRIES_PER_PROCESSOR = 2;
 
     /** How long an entry of a group without a majority may hold up others. */
-    private static final long PATIENCE_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 100;
 
     private final RatisConfig config;
     private final Store store;
@@ -76,19 +95,19 @@ public final class RatisHost implements GroupHost {
     private final List<Table> tables;
     private final GroupFiles files;
     private final Audit audit;
-    private final RangeDonor donor;
-    private final RangeFetch.Surroundings fetching;
+    private final SnapshotSender donor;
+    private final SnapshotReceiver.Surroundings fetching;
     private final DiskReserve reserve;
-    private final Runs runs;
-    private final Votes votes;
-    private final StoreWatch storeWatch;
+    private final StaleDirectoryDetector runs;
+    private final VotePolicy votes;
+    private final StoreFailureDetector storeWatch;
     private final CompletableFuture<Void> storeLost = new CompletableFuture<>();
-    private final Budget budget = new Budget(BYTES_IN_FLIGHT_MAX, null);
-    private final Pace pace = new Pace(
+    private final ByteBudget budget = new ByteBudget(BYTES_IN_FLIGHT_MAX, null);
+    private final InflightLimiter pace = new InflightLimiter(
             Math.max(
                     ProposalQueue.ENTRIES_IN_FLIGHT_MAX,
                     ENTRIES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors()),
-            TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS),
+            TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS),
             System::nanoTime);
     private final Map<GroupId, RatisGroup<?, ?, ?>> groups = new ConcurrentHashMap<>();
 
@@ -113,19 +132,24 @@ public final class RatisHost implements GroupHost {
     private final RaftServer server;
     private final RatisCalls calls;
     private final Divisions divisions;
-    private final Healing healing;
-    private final Flushes flushes;
+    private final ReplicaRecovery recovery;
+    private final StoreFlusher flushes;
     private final LogPadding padding = new LogPadding();
 
     private final String address;
 
     private RatisHost(
-            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer, Disk disk)
+            RatisConfig config,
+            Store store,
+            LongSupplier wallClockNanos,
+            Supplier<SnapshotTransport> transfer,
+            Disk disk)
             throws IOException {
         RatisVersion.check(RaftServer.class.getClassLoader());
         this.config = config;
         this.store = store;
-        timing = new HostTiming(groups, new ClusterClock(wallClockNanos, System::nanoTime), new ElectionTime(), disk);
+        timing =
+                new HostTiming(groups, new ClusterClock(wallClockNanos, System::nanoTime), new ElectionTimeout(), disk);
         tables = config.tables().stream()
                 .sorted(Comparator.comparing(Table::name))
                 .toList();
@@ -139,13 +163,13 @@ public final class RatisHost implements GroupHost {
                 config.directory().resolve("evidence"),
                 transfer,
                 config.cluster()::featureLevel);
-        donor = new RangeDonor(this::view, audit::answer, config.cluster()::holdings, tables, slow);
-        fetching = new RangeFetch.Surroundings(
+        donor = new SnapshotSender(this::view, audit::answer, config.cluster()::holdings, tables, slow);
+        fetching = new SnapshotReceiver.Surroundings(
                 config.self(), store, tables, config.cluster()::holdings, transfer, slow, tasks);
         reserve = new DiskReserve(config.directory(), disk);
-        storeWatch = new StoreWatch(store, config.directory(), disk, reserve);
-        runs = new Runs(config.directory(), config.self(), config.cluster()::clusterId, slow);
-        votes = new Votes(groups, files, timing, reserve, runs, config.cluster());
+        storeWatch = new StoreFailureDetector(store, config.directory(), disk, reserve);
+        runs = new StaleDirectoryDetector(config.directory(), config.self(), config.cluster()::clusterId, slow);
+        votes = new VotePolicy(groups, files, timing, reserve, runs, config.cluster());
         int port = config.port() != 0 ? config.port() : files.portDrawn();
         RaftProperties properties = RatisSettings.create();
         RatisSettings.storage(properties, files.scan());
@@ -171,8 +195,8 @@ public final class RatisHost implements GroupHost {
         server.start();
         calls = new RatisCalls(server, timing::electionMillis);
         divisions = new Divisions(calls, files, disk, slow, reachable, this::onlyHolder);
-        healing = new Healing(groups, divisions, files, store, tasks);
-        flushes = new Flushes(groups, store, new LogKeeping(groups, calls, files, donor, reserve::freeBytes));
+        recovery = new ReplicaRecovery(groups, divisions, files, store, tasks);
+        flushes = new StoreFlusher(groups, store, new LogPurger(groups, calls, files, donor, reserve::freeBytes));
 
         int bound = server.getServerRpc().getInetSocketAddress().getPort();
         if (port == 0) {
@@ -182,7 +206,7 @@ public final class RatisHost implements GroupHost {
         upkeep.scheduleWithFixedDelay(guarded(this::upkeep), 1, 1, TimeUnit.SECONDS);
         upkeep.scheduleWithFixedDelay(
                 guarded(this::watchDisks), DISK_WATCH_MILLIS, DISK_WATCH_MILLIS, TimeUnit.MILLISECONDS);
-        upkeep.scheduleWithFixedDelay(guarded(pace::look), PATIENCE_MILLIS, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        upkeep.scheduleWithFixedDelay(guarded(pace::tick), TIMEOUT_MILLIS, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         upkeep.scheduleWithFixedDelay(
                 guarded(() -> slow.execute(this::advanceRun)), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
         audit.start();
@@ -196,7 +220,7 @@ public final class RatisHost implements GroupHost {
      * @param transfer asked for when a member has to be filled from another one
      */
     public static RatisHost open(
-            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer) {
+            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<SnapshotTransport> transfer) {
         return open(config, store, wallClockNanos, transfer, Disk.REAL);
     }
 
@@ -214,7 +238,11 @@ public final class RatisHost implements GroupHost {
     }
 
     static RatisHost open(
-            RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<RangeTransfer> transfer, Disk disk) {
+            RatisConfig config,
+            Store store,
+            LongSupplier wallClockNanos,
+            Supplier<SnapshotTransport> transfer,
+            Disk disk) {
         try {
             return new RatisHost(config, store, wallClockNanos, transfer, disk);
         } catch (IOException e) {
@@ -246,7 +274,7 @@ public final class RatisHost implements GroupHost {
     }
 
     /** Answers other nodes that fetch a group's content from this one. */
-    public RangeTransfer.Donor donor() {
+    public SnapshotTransport.Donor donor() {
         return donor;
     }
 
@@ -272,23 +300,23 @@ public final class RatisHost implements GroupHost {
             return (Group<C, R>) running;
         }
         stopNow(id);
-        healing.forget(id);
+        recovery.forget(id);
         RatisGroup<C, R, E> group;
         Divisions.Examined log;
         boolean fresh = !files.holds(id);
         if (fresh
-                && !spec.founders().isEmpty()
-                && spec.founders().stream().noneMatch(peer -> peer.id().equals(self()))) {
+                && !spec.initialMembers().isEmpty()
+                && spec.initialMembers().stream().noneMatch(peer -> peer.id().equals(self()))) {
             throw new IllegalArgumentException("group " + id + ": " + self() + " isn't among its founders");
         }
-        if (fresh && spec.seed() != null && !spec.founders().isEmpty()) {
-            Seeding.plant(store, id, spec.seed());
+        if (fresh && spec.seed() != null && !spec.initialMembers().isEmpty()) {
+            SeedInstaller.plant(store, id, spec.seed());
         }
         held.add(id); // whatever becomes of the start
         try {
-            files.prepare(id, spec.founders());
+            files.prepare(id, spec.initialMembers());
             GroupStore range = store.open(id.toString());
-            Applied applied = durable(id, range);
+            AppliedPosition applied = durable(id, range);
             timing.clock().sawEntry(applied.timeNanos());
             if (fresh && applied.index() >= 0) {
                 String damage = "group " + id + " has content up to " + applied.index() + ", but no log";
@@ -298,16 +326,16 @@ public final class RatisHost implements GroupHost {
             log = divisions.examine(id, range);
             group = new RatisGroup<>(spec, this, range);
         } catch (DamagedGroupException e) {
-            throw healing.damaged(id, spec.name(), e);
+            throw recovery.damaged(id, spec.name(), e);
         } catch (CorruptException e) {
-            throw healing.unreadable(id, e);
+            throw recovery.unreadable(id, e);
         }
-        if (fresh && spec.seed() == null && !spec.founders().isEmpty()) {
+        if (fresh && spec.seed() == null && !spec.initialMembers().isEmpty()) {
             group.foundedEmpty();
         }
         groups.put(id, group);
         try {
-            healing.open(group, log);
+            recovery.open(group, log);
         } catch (IOException | RuntimeException | Error e) {
             groups.remove(id, group);
             group.stop();
@@ -320,11 +348,11 @@ public final class RatisHost implements GroupHost {
     }
 
     /** What Ratis calls a snapshot must be durable: what this process has written since isn't. */
-    private Applied durable(GroupId id, GroupStore range) {
+    private AppliedPosition durable(GroupId id, GroupStore range) {
         if (!opened.add(id)) {
             store.flush();
         }
-        return Applied.read(range);
+        return AppliedPosition.read(range);
     }
 
     private Optional<Peer> onlyHolder(GroupId id) {
@@ -361,7 +389,7 @@ public final class RatisHost implements GroupHost {
 
     @Override
     public Map<GroupId, String> damaged() {
-        return healing.damaged();
+        return recovery.damaged();
     }
 
     @Override
@@ -400,7 +428,7 @@ public final class RatisHost implements GroupHost {
     public CompletableFuture<Void> leave(GroupId id) {
         return tasks.run(id, () -> {
             stopNow(id);
-            if (healing.damaged().containsKey(id) || files.isDamaged(id)) {
+            if (recovery.damaged().containsKey(id) || files.isDamaged(id)) {
                 audit.beforeEmptying(id, config.cluster()::holdings);
             }
             files.leave(id);
@@ -411,7 +439,7 @@ public final class RatisHost implements GroupHost {
     }
 
     private void forget(GroupId id) {
-        healing.forget(id);
+        recovery.forget(id);
         opened.remove(id);
         unstartable.remove(id);
         held.remove(id);
@@ -472,7 +500,7 @@ public final class RatisHost implements GroupHost {
         }
         timing.clock().review();
         groups.values().forEach(RatisGroup::tick);
-        healing.look();
+        recovery.tick();
         votes.noteProgress();
         if (storeWatch.isLost(System.nanoTime())) {
             storeLost.complete(null);
@@ -522,7 +550,7 @@ public final class RatisHost implements GroupHost {
     }
 
     /** Knows whether this node's directory is an older copy. */
-    public Runs runs() {
+    public StaleDirectoryDetector runs() {
         return runs;
     }
 
@@ -542,7 +570,7 @@ public final class RatisHost implements GroupHost {
         votes.noteProgress();
         groups.values().forEach(RatisGroup::stop);
         try {
-            new Closing(calls, groups.values()).run(slow, server::close);
+            new DivisionCloser(calls, groups.values()).run(slow, server::close);
         } catch (IOException e) {
             LOG.warn("raft server didn't close cleanly", e);
         }
@@ -573,7 +601,7 @@ public final class RatisHost implements GroupHost {
         RatisGroup<?, ?, ?> group = running(id);
         return group == null || group.audit().hasLost()
                 ? null
-                : new WatchedView(group.store().view(), group.audit()::suspect);
+                : new CorruptionReportingView(group.store().view(), group.audit()::suspect);
     }
 
     private @Nullable RatisGroup<?, ?, ?> running(GroupId id) {
@@ -596,15 +624,15 @@ public final class RatisHost implements GroupHost {
         return calls;
     }
 
-    Healing healing() {
-        return healing;
+    ReplicaRecovery recovery() {
+        return recovery;
     }
 
-    Pace pace() {
+    InflightLimiter pace() {
         return pace;
     }
 
-    Budget budget() {
+    ByteBudget budget() {
         return budget;
     }
 
@@ -616,7 +644,7 @@ public final class RatisHost implements GroupHost {
         return slow;
     }
 
-    RangeFetch.Surroundings fetching() {
+    SnapshotReceiver.Surroundings fetching() {
         return fetching;
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.apply.EntryCodec;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
@@ -68,16 +69,16 @@ class AppendTest {
     private final CountDownLatch diskAnswers = new CountDownLatch(1);
     private ServerSocket silent;
     private TestNode node;
-    private List<Peer> founders;
+    private List<Peer> initialMembers;
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         String nobody = "127.0.0.1:" + silent.getLocalPort();
         node = new TestNode(FOLLOWER, directory, new HashMap<>()).open();
-        founders = List.of(
+        initialMembers = List.of(
                 new Peer(FIRST, nobody, Peer.Kind.VOTER), new Peer(SECOND, nobody, Peer.Kind.VOTER), node.peer());
-        node.start(GROUP, founders);
+        node.start(GROUP, initialMembers);
     }
 
     @AfterEach
@@ -157,7 +158,7 @@ class AppendTest {
             return true;
         });
         node.host().stop(GROUP).join();
-        node.start(GROUP, founders);
+        node.start(GROUP, initialMembers);
         Await.until(() -> hangs.getCount() == 0, () -> "the log's thread didn't begin");
     }
 
@@ -251,7 +252,7 @@ class AppendTest {
                 .addEntries(configuration(1, 5, FIRST))
                 .build()));
         node.host().stop(GROUP).join();
-        node.start(GROUP, founders);
+        node.start(GROUP, initialMembers);
 
         assertThat(votes(FIRST, 2, TermIndex.valueOf(1, 6)))
                 .as("outside its own configuration")
@@ -281,7 +282,7 @@ class AppendTest {
                 .addEntries(joint)
                 .build()));
         node.host().stop(GROUP).join();
-        node.start(GROUP, founders);
+        node.start(GROUP, initialMembers);
 
         assertThat(votes(SECOND, 2, TermIndex.valueOf(1, 2)))
                 .as("for one that knows three voters")

@@ -10,10 +10,11 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.audit.AuditSchedule;
 import io.tidemark.raft.ratis.audit.AuditStatus;
 import io.tidemark.raft.ratis.audit.AuditStatus.Agreement;
 import io.tidemark.raft.ratis.audit.ReplicaAudit;
-import io.tidemark.raft.ratis.audit.Schedule;
+import io.tidemark.raft.ratis.log.SegmentFile;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.GroupStore;
@@ -50,9 +51,9 @@ class AuditTest {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration SOON = Duration.ofMillis(150);
     private static final Duration NEVER = Duration.ofDays(1);
-    private static final Schedule ONCE = new Schedule(POLL, SOON, SOON, NEVER);
-    private static final Schedule AGAIN_AND_AGAIN = new Schedule(POLL, SOON, SOON, SOON);
-    private static final Schedule ON_DEMAND = new Schedule(POLL, NEVER, SOON, NEVER);
+    private static final AuditSchedule ONCE = new AuditSchedule(POLL, SOON, SOON, NEVER);
+    private static final AuditSchedule AGAIN_AND_AGAIN = new AuditSchedule(POLL, SOON, SOON, SOON);
+    private static final AuditSchedule ON_DEMAND = new AuditSchedule(POLL, NEVER, SOON, NEVER);
 
     @TempDir
     private Path directory;
@@ -60,10 +61,10 @@ class AuditTest {
     private final Map<PeerId, TestNode> byId = new ConcurrentHashMap<>();
     private final List<TestNode> nodes = new ArrayList<>();
     private final Map<TestNode, Ledger> ledgers = new HashMap<>();
-    private List<Peer> founders = List.of();
+    private List<Peer> initialMembers = List.of();
     private long stored;
 
-    private void form(int count, int featureLevel, Schedule schedule) {
+    private void form(int count, int featureLevel, AuditSchedule schedule) {
         for (int i = 1; i <= count; i++) {
             TestNode node = new TestNode(new PeerId("n" + i, "0000000" + i), directory, byId);
             node.featureLevel = featureLevel;
@@ -72,8 +73,8 @@ class AuditTest {
             nodes.add(node.open());
         }
         schedule(schedule);
-        founders = nodes.stream().map(TestNode::peer).toList();
-        nodes.forEach(node -> start(node, founders));
+        initialMembers = nodes.stream().map(TestNode::peer).toList();
+        nodes.forEach(node -> start(node, initialMembers));
     }
 
     private void start(TestNode node, List<Peer> with) {
@@ -98,7 +99,7 @@ class AuditTest {
         return Objects.requireNonNull(ledgers.get(node));
     }
 
-    private void schedule(Schedule schedule) {
+    private void schedule(AuditSchedule schedule) {
         nodes.forEach(node -> node.host().audit().reschedule(schedule));
     }
 
@@ -196,12 +197,13 @@ class AuditTest {
 
     /** What the reconciler does with a damaged replica. */
     private void refill(TestNode node) {
-        List<Peer> rest =
-                founders.stream().filter(peer -> !peer.id().equals(node.id())).toList();
-        change(founders, rest);
+        List<Peer> rest = initialMembers.stream()
+                .filter(peer -> !peer.id().equals(node.id()))
+                .toList();
+        change(initialMembers, rest);
         Await.available(() -> Await.result(node.host().leave(GROUP).thenApply(left -> true)), this::states);
         start(node, List.of());
-        change(rest, founders);
+        change(rest, initialMembers);
     }
 
     private void change(List<Peer> from, List<Peer> to) {
@@ -416,13 +418,13 @@ class AuditTest {
         TestNode joining = others(leader()).get(0);
         List<TestNode> donors = others(joining);
         List<Peer> rest = donors.stream().map(TestNode::peer).toList();
-        change(founders, rest);
+        change(initialMembers, rest);
         Await.result(joining.host().leave(GROUP));
         rot(donors.get(0), 1);
         rot(donors.get(1), 2);
 
         start(joining, List.of());
-        change(rest, founders);
+        change(rest, initialMembers);
 
         assertWhole(joining);
         assertThat(donors).noneMatch(node -> node.host().hasFailed(GROUP));
@@ -450,7 +452,7 @@ class AuditTest {
 
     @Test
     void aScrubThatFindsNothingDoesNotClearTheDamageThatHasStoppedAReplica() {
-        form(3, 7, new Schedule(POLL.multipliedBy(5), NEVER, Duration.ofMillis(1), NEVER));
+        form(3, 7, new AuditSchedule(POLL.multipliedBy(5), NEVER, Duration.ofMillis(1), NEVER));
         put(2);
         TestNode failing = others(leader()).get(0);
         await(List.of(failing), node -> audit(node).suspect(new CorruptException("a false alarm")));
@@ -516,7 +518,7 @@ class AuditTest {
         put(2);
         TestNode only = nodes.get(0);
         Await.result(only.host().stop(GROUP));
-        start(only, founders);
+        start(only, initialMembers);
         put(1); // In a new term, which begins a new segment.
         Path log = only.directory().resolve("groups/" + GROUP + "/current");
         Await.until(() -> isSound(log), this::states);

@@ -17,12 +17,12 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Awaitility with this module's timeouts. A failure shows the state of the nodes. */
-final class Await {
+public final class Await {
     private static final long DEADLINE_SECONDS = 60;
 
     private Await() {}
 
-    static void until(BooleanSupplier condition, Supplier<?> state) {
+    public static void until(BooleanSupplier condition, Supplier<?> state) {
         within(Duration.ofSeconds(DEADLINE_SECONDS), condition, state);
     }
 

@@ -4,6 +4,7 @@ import static io.tidemark.raft.ratis.TestGroup.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.raft.ratis.proto.ClockReading;
+import io.tidemark.raft.ratis.time.ClusterClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -154,7 +155,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void aReadingThatWasLongUnderWayIsIgnored() {
+    void aReadingThatWasLongInFlightIsIgnored() {
         long askedAt = monotonic;
         ClockReading old = reading(0).build();
         pass(20);

@@ -9,6 +9,13 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.apply.GroupStateMachine;
+import io.tidemark.raft.ratis.disk.Disk;
+import io.tidemark.raft.ratis.log.GroupFiles;
+import io.tidemark.raft.ratis.log.InitialMembersFile;
+import io.tidemark.raft.ratis.log.LogEndMarker;
+import io.tidemark.raft.ratis.log.SegmentFile;
+import io.tidemark.raft.ratis.log.StoredMembers;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.WriteBatch;
@@ -97,7 +104,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aFounderKnowsLaterMembersWhateverBecomesOfTheirFile() throws IOException {
+    void aInitialMemberKnowsLaterMembersWhateverBecomesOfTheirFile() throws IOException {
         TestNode first = alone();
         Path file = log(first).resolve(StoredMembers.FILE);
         byte[] stale = Files.readAllBytes(file);
@@ -184,17 +191,17 @@ class DamagedFilesTest {
 
     @Test
     void noPartOfANotePassesForTheWhole() {
-        List<Peer> founders = Stream.of("a~00000001", "b~00000002")
+        List<Peer> initialMembers = Stream.of("a~00000001", "b~00000002")
                 .map(id -> new Peer(PeerId.parse(id), "host:1", Peer.Kind.VOTER))
                 .toList();
-        String note = FoundersNote.text(founders);
+        String note = InitialMembersFile.text(initialMembers);
 
-        assertThat(FoundersNote.parse(note)).contains(founders);
-        assertThat(FoundersNote.parse("a~00000001 host:1 VOTER\nb~00000002 host:1 VOTER\n"))
+        assertThat(InitialMembersFile.parse(note)).contains(initialMembers);
+        assertThat(InitialMembersFile.parse("a~00000001 host:1 VOTER\nb~00000002 host:1 VOTER\n"))
                 .as("of an older format")
-                .contains(founders);
+                .contains(initialMembers);
         for (int length = 0; length < note.length(); length++) {
-            assertThat(FoundersNote.parse(note.substring(0, length))).isEmpty();
+            assertThat(InitialMembersFile.parse(note.substring(0, length))).isEmpty();
         }
     }
 
@@ -338,7 +345,7 @@ class DamagedFilesTest {
         node.close();
 
         assertThat(group.hasLostLogEnd()).isFalse();
-        assertThat(new LogEnd(
+        assertThat(new LogEndMarker(
                                 log(node).resolveSibling("reached"),
                                 group.status().appliedIndex())
                         .isLost())

@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.disk.Disk;
 import io.tidemark.raft.ratis.proto.Introduction;
-import io.tidemark.raft.ratis.transport.Introductions;
+import io.tidemark.raft.ratis.transport.HandshakeListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +170,7 @@ class ElectionTest {
         copy.host()
                 .runs()
                 .heard(Introduction.newBuilder()
-                        .setReceiver(Introductions.digest(copy.id().toString()))
+                        .setReceiver(HandshakeListener.digest(copy.id().toString()))
                         .addReceiverRuns(1)
                         .build());
         long before = group.put();

@@ -30,8 +30,8 @@ final class EntryBenchmark {
         for (int i = 1; i <= 3; i++) {
             members.add(new TestNode(new PeerId("n" + i, "0000000" + i), directory, nodes).open());
         }
-        List<Peer> founders = members.stream().map(TestNode::peer).toList();
-        members.forEach(node -> node.start(GROUP, founders));
+        List<Peer> initialMembers = members.stream().map(TestNode::peer).toList();
+        members.forEach(node -> node.start(GROUP, initialMembers));
         for (int round = 0; round < 2; round++) {
             measure(leader(members), 256, 1);
             measure(leader(members), 256, 256);

@@ -6,10 +6,11 @@ import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.apply.EntryCodec;
 import io.tidemark.raft.ratis.proto.EntryHeader;
 import io.tidemark.raft.ratis.proto.Introduction;
 import io.tidemark.raft.ratis.transport.Gate;
-import io.tidemark.raft.ratis.transport.Introductions;
+import io.tidemark.raft.ratis.transport.HandshakeListener;
 import io.tidemark.raft.ratis.transport.Member;
 import io.tidemark.storage.Bytes;
 import java.io.DataInputStream;
@@ -237,7 +238,7 @@ class FollowerTest {
         node.host()
                 .runs()
                 .heard(Introduction.newBuilder()
-                        .setReceiver(Introductions.digest(MEMBER.toString()))
+                        .setReceiver(HandshakeListener.digest(MEMBER.toString()))
                         .addReceiverRuns(1)
                         .build());
 

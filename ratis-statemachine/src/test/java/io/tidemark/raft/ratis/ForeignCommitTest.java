@@ -145,7 +145,7 @@ class ForeignCommitTest {
                 case RawFrame.VOTE -> vote(RequestVoteRequestProto.parseFrom(payload));
                 case RawFrame.APPEND -> heartbeat(AppendEntriesRequestProto.parseFrom(payload));
                 case RawFrame.ENTRIES -> entries(ByteBuffer.wrap(payload));
-                case RawFrame.PULSE -> pulse(Pulse.parseFrom(payload));
+                case RawFrame.COALESCED_HEARTBEAT -> coalescedHeartbeat(Pulse.parseFrom(payload));
                 default -> new byte[0];
             };
         }
@@ -185,9 +185,9 @@ class ForeignCommitTest {
         }
 
         /** It asks for real heartbeats. */
-        private static byte[] pulse(Pulse pulse) {
+        private static byte[] coalescedHeartbeat(Pulse coalescedHeartbeat) {
             PulseAnswer.Builder answer = PulseAnswer.newBuilder();
-            for (int i = 0; i < pulse.getGroupsCount(); i++) {
+            for (int i = 0; i < coalescedHeartbeat.getGroupsCount(); i++) {
                 answer.addFollowed(false);
             }
             return answer.build().toByteArray();

@@ -1,8 +1,8 @@
 package io.tidemark.raft.ratis;
 
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
+import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
@@ -63,9 +63,9 @@ final class Ledger implements ReplicatedStateMachine<Register.Put, Long, String>
     }
 
     @Override
-    public Map<Integer, Holding> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> holdings(Reads content) {
         Bytes first = content.get(INFO, Register.key(1));
         long count = count(content);
-        return Map.of(1, new Holding(count, count, first == null ? 0 : new BytesReader(first).i64(), false));
+        return Map.of(1, new ReplicaExtent(count, count, first == null ? 0 : new BytesReader(first).i64(), false));
     }
 }

@@ -33,8 +33,8 @@ class LogEvictionTest {
             members.add(new TestNode(new PeerId("n" + i, "0000000" + i), directory, nodes).open());
         }
         try {
-            List<Peer> founders = members.stream().map(TestNode::peer).toList();
-            members.forEach(node -> node.start(GROUP, founders));
+            List<Peer> initialMembers = members.stream().map(TestNode::peer).toList();
+            members.forEach(node -> node.start(GROUP, initialMembers));
             put(members, 1);
             TestNode away = members.stream()
                     .filter(node -> !node.leads(GROUP))
@@ -45,7 +45,7 @@ class LogEvictionTest {
             put(members, 20);
 
             away.open();
-            away.start(GROUP, founders);
+            away.start(GROUP, initialMembers);
             long last = put(members, 1);
 
             Await.until(() -> away.count(GROUP) == last, () -> away.count(GROUP) + " of " + last);

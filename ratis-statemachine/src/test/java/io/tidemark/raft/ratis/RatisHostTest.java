@@ -10,6 +10,10 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.disk.Disk;
+import io.tidemark.raft.ratis.log.GroupFiles;
+import io.tidemark.raft.ratis.log.SegmentFile;
+import io.tidemark.raft.ratis.proposal.ProposalQueue;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.View;
 import java.io.IOException;
@@ -484,7 +488,7 @@ class RatisHostTest {
     }
 
     @Test
-    void nodeOutsideTheFoundersCannotFormTheGroup() {
+    void nodeOutsideTheInitialMembersCannotFormTheGroup() {
         Peer stranger = new Peer(new PeerId("n9", "00000009"), "127.0.0.1:1", Peer.Kind.VOTER);
 
         assertThatThrownBy(() -> node.start(GROUP, List.of(stranger))).isInstanceOf(IllegalArgumentException.class);
@@ -493,7 +497,7 @@ class RatisHostTest {
     }
 
     @Test
-    void groupThatWasCutOffBeforeItsFirstEntryFindsItsFounders() throws IOException {
+    void groupThatWasCutOffBeforeItsFirstEntryFindsItsInitialMembers() throws IOException {
         Peer missing = new Peer(new PeerId("n2", "00000002"), "127.0.0.1:1", Peer.Kind.VOTER);
         node.start(GROUP, List.of(node.peer(), missing));
         node.close();

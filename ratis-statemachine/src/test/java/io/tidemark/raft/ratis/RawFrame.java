@@ -13,7 +13,7 @@ import java.util.Arrays;
 record RawFrame(int kind, long number, Bytes payload) {
     static final int APPEND = 2;
     static final int VOTE = 3;
-    static final int PULSE = 7;
+    static final int COALESCED_HEARTBEAT = 7;
     static final int ENTRIES = 9;
     static final int UNANIMOUS_VOTE = 10;
     static final int ANSWER = 16;
@@ -46,9 +46,9 @@ record RawFrame(int kind, long number, Bytes payload) {
     static void greet(DataOutputStream out, DataInputStream in) throws IOException {
         byte[] nonce = ClusterSecret.nonce();
         new RawFrame(HELLO, 1, VERSION.concat(Bytes.wrap(nonce))).write(out);
-        byte[] greeting = read(in).payload.toArray();
-        byte[] theirs = Arrays.copyOf(greeting, ClusterSecret.NONCE_BYTES);
-        byte[] proofs = Arrays.copyOfRange(greeting, ClusterSecret.NONCE_BYTES, greeting.length);
+        byte[] handshake = read(in).payload.toArray();
+        byte[] theirs = Arrays.copyOf(handshake, ClusterSecret.NONCE_BYTES);
+        byte[] proofs = Arrays.copyOfRange(handshake, ClusterSecret.NONCE_BYTES, handshake.length);
         byte[] proof = TestNode.OPEN.answer(nonce, theirs, proofs).orElseThrow();
         new RawFrame(PROOF, 1, Bytes.wrap(proof).concat(INTRODUCTION)).write(out);
         read(in); // The node's introduction.

@@ -21,9 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine that numbers what it is given: the smallest one whose order can be seen. */
-final class Register implements ReplicatedStateMachine<Register.Put, Long, String>, GroupListener<Long, String> {
+public final class Register implements ReplicatedStateMachine<Register.Put, Long, String>, GroupListener<Long, String> {
     /** Stores a payload under the next number. */
-    record Put(Bytes payload) implements Command {
+    public record Put(Bytes payload) implements Command {
         static Put of(String text) {
             return new Put(Bytes.utf8(text));
         }

@@ -52,8 +52,8 @@ class StalledLeaderTest {
         for (PeerId id : List.of(STALLED, PeerId.parse("second~00000001"), PeerId.parse("third~00000001"))) {
             nodes.add(new TestNode(id, directory, known).open());
         }
-        List<Peer> founders = nodes.stream().map(TestNode::peer).toList();
-        nodes.forEach(node -> node.start(GROUP, founders));
+        List<Peer> initialMembers = nodes.stream().map(TestNode::peer).toList();
+        nodes.forEach(node -> node.start(GROUP, initialMembers));
 
         // The first founder stands first, and can't commit so much as its own first entry.
         Await.until(
@@ -79,8 +79,8 @@ class StalledLeaderTest {
         for (String name : List.of("a~00000001", "b~00000001", "c~00000001")) {
             nodes.add(new TestNode(PeerId.parse(name), directory, known).open());
         }
-        List<Peer> founders = nodes.stream().map(TestNode::peer).toList();
-        nodes.forEach(node -> node.start(GROUP, founders));
+        List<Peer> initialMembers = nodes.stream().map(TestNode::peer).toList();
+        nodes.forEach(node -> node.start(GROUP, initialMembers));
         TestNode first = awaitLeader(nodes);
         List<TestNode> others =
                 nodes.stream().filter(node -> !node.equals(first)).toList();
@@ -102,8 +102,8 @@ class StalledLeaderTest {
             nodes.add(node.open());
         }
         nodes.forEach(node -> Await.until(node.host()::isDiskFull, () -> "not full"));
-        List<Peer> founders = nodes.stream().map(TestNode::peer).toList();
-        nodes.forEach(node -> node.start(GROUP, founders));
+        List<Peer> initialMembers = nodes.stream().map(TestNode::peer).toList();
+        nodes.forEach(node -> node.start(GROUP, initialMembers));
         TestNode roomy = nodes.get((nodes.indexOf(awaitLeader(nodes)) + 1) % nodes.size());
 
         roomy.freeBytes = Long.MAX_VALUE;

@@ -52,8 +52,8 @@ class StartingStateTest {
         group.close();
     }
 
-    private static void found(TestNode node, List<Peer> founders) {
-        Await.result(node.host().start(new GroupSpec<>(ID, "G", founders, node.register, node.register, SEED)));
+    private static void found(TestNode node, List<Peer> initialMembers) {
+        Await.result(node.host().start(new GroupSpec<>(ID, "G", initialMembers, node.register, node.register, SEED)));
     }
 
     private void assertHoldsTheSeed(TestNode node) {
@@ -95,7 +95,7 @@ class StartingStateTest {
     }
 
     @Test
-    void aFounderThatComesWithoutTheSeedGetsASnapshot() {
+    void aInitialMemberThatComesWithoutTheSeedGetsASnapshot() {
         group.nodes.subList(0, 2).forEach(node -> found(node, group.peers));
         group.put();
         TestNode restored = group.nodes.get(2);

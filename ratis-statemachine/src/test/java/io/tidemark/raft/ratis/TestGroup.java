@@ -4,6 +4,7 @@ import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ratis.disk.Disk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,14 +15,14 @@ import java.util.stream.IntStream;
 import org.apache.ratis.server.impl.PatchedDivision;
 
 /** Real hosts in one JVM, for one group. */
-final class TestGroup implements AutoCloseable {
-    static final GroupId ID = new GroupId(new UUID(21, 22));
+public final class TestGroup implements AutoCloseable {
+    public static final GroupId ID = new GroupId(new UUID(21, 22));
 
-    final List<TestNode> nodes;
-    final List<Peer> peers;
+    public final List<TestNode> nodes;
+    public final List<Peer> peers;
 
     /** The nodes are open, and none has started the group. */
-    TestGroup(Path directory, int count) {
+    public TestGroup(Path directory, int count) {
         Map<PeerId, TestNode> all = new ConcurrentHashMap<>();
         nodes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> new TestNode(new PeerId("n" + i, "0000000" + i), directory, all).open())
@@ -30,24 +31,24 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** All nodes found the group, and apply a first command. */
-    TestGroup form() {
+    public TestGroup form() {
         nodes.forEach(node -> node.start(ID, peers));
         put();
         Await.until(() -> nodes.stream().allMatch(node -> node.count(ID) > 0), this::states);
         return this;
     }
 
-    TestNode leader() {
+    public TestNode leader() {
         Await.until(() -> nodes.stream().anyMatch(node -> node.leads(ID)), this::states);
         return nodes.stream().filter(node -> node.leads(ID)).findFirst().orElseGet(this::leader);
     }
 
-    List<TestNode> allBut(TestNode one) {
+    public List<TestNode> allBut(TestNode one) {
         return nodes.stream().filter(node -> node != one).toList();
     }
 
     /** The number that it was stored under. It is repeated if its leader goes meanwhile. */
-    long put() {
+    public long put() {
         return Await.available(() -> Await.result(leader().group(ID).propose(Register.Put.of("m"))), this::states);
     }
 
@@ -59,7 +60,7 @@ final class TestGroup implements AutoCloseable {
         return (PatchedDivision) Objects.requireNonNull(node.host().calls().division(ID));
     }
 
-    Object states() {
+    public Object states() {
         return nodes.stream()
                 .filter(TestNode::isOpen)
                 .map(node -> node.host().find(ID).map(Group::status))

@@ -4,11 +4,12 @@ import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.GroupSpec;
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.RaftTables;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.ReplicaExtent;
+import io.tidemark.raft.SnapshotTransport;
+import io.tidemark.raft.ratis.disk.Disk;
 import io.tidemark.raft.ratis.proto.RangeRequest;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A host that can be closed and opened again; its store outlives it. */
-final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
+public final class TestNode implements SnapshotTransport, ClusterFacts, AutoCloseable {
     /** What nodes without credentials know. */
     static final ClusterSecret OPEN = ClusterSecret.of("c", List.of(ClusterSecret.Credentials.NONE));
 
@@ -42,7 +43,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
     volatile boolean isAlone;
     volatile int featureLevel;
     volatile long clockErrorNanos;
-    volatile Runnable beforeLogSync = () -> {};
+    public volatile Runnable beforeLogSync = () -> {};
 
     /** The last entry that a donor had to hold, at most, when this node asked one. */
     volatile long minIndexAsked = -1;
@@ -72,12 +73,12 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
         nodes.put(id, this);
     }
 
-    PeerId id() {
+    public PeerId id() {
         return id;
     }
 
     @Override
-    public Map<Integer, Holding> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> holdings(Reads content) {
         return tables.contains(Ledger.INFO) ? new Ledger().holdings(content) : Map.of();
     }
 
@@ -89,7 +90,7 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
         return store;
     }
 
-    RatisHost host() {
+    public RatisHost host() {
         if (host == null) {
             throw new IllegalStateException("closed: " + id);
         }
@@ -147,14 +148,14 @@ final class TestNode implements RangeTransfer, ClusterFacts, AutoCloseable {
         }
     }
 
-    Group<Register.Put, Long> start(GroupId group, List<Peer> founders) {
+    public Group<Register.Put, Long> start(GroupId group, List<Peer> initialMembers) {
         register = new Register();
         register.opens = opens;
-        return Await.result(host().start(new GroupSpec<>(group, "G", founders, register, register)));
+        return Await.result(host().start(new GroupSpec<>(group, "G", initialMembers, register, register)));
     }
 
     @SuppressWarnings("unchecked") // All groups here are of one kind.
-    Group<Register.Put, Long> group(GroupId group) {
+    public Group<Register.Put, Long> group(GroupId group) {
         return (Group<Register.Put, Long>) host().find(group).orElseThrow();
     }
 

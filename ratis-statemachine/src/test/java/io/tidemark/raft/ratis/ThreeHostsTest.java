@@ -9,6 +9,10 @@ import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.disk.Disk;
+import io.tidemark.raft.ratis.log.GroupFiles;
+import io.tidemark.raft.ratis.log.RatisSettings;
+import io.tidemark.raft.ratis.log.SegmentFile;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,14 +45,14 @@ class ThreeHostsTest {
 
     private final Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
     private final List<TestNode> members = new ArrayList<>();
-    private List<Peer> founders = List.of();
+    private List<Peer> initialMembers = List.of();
 
     @BeforeEach
     void openAll() {
         for (int i = 1; i <= 3; i++) {
             members.add(new TestNode(new PeerId("n" + i, "0000000" + i), directory, nodes).open());
         }
-        founders = members.stream().map(TestNode::peer).toList();
+        initialMembers = members.stream().map(TestNode::peer).toList();
     }
 
     @AfterEach
@@ -61,7 +65,7 @@ class ThreeHostsTest {
     }
 
     private TestNode form() {
-        members.forEach(node -> node.start(GROUP, founders));
+        members.forEach(node -> node.start(GROUP, initialMembers));
         return leader();
     }
 
@@ -128,7 +132,7 @@ class ThreeHostsTest {
             }
         });
         AtomicBoolean led = new AtomicBoolean();
-        members.forEach(node -> node.start(GROUP, founders));
+        members.forEach(node -> node.start(GROUP, initialMembers));
         Await.until(
                 () -> {
                     led.compareAndSet(false, members.stream().anyMatch(node -> node.leads(GROUP)));
@@ -248,20 +252,20 @@ class ThreeHostsTest {
         first.close();
         long last = put("b");
         first.open();
-        first.start(GROUP, founders);
+        first.start(GROUP, initialMembers);
 
         awaitCount(first, last);
         assertThat(first.register.replacements.get()).isZero();
     }
 
     @Test
-    void aFounderThatComesAfterTheLeaderIsLostMakesAMajorityWithTheOtherOne() {
-        members.subList(0, 2).forEach(node -> node.start(GROUP, founders));
+    void aInitialMemberThatComesAfterTheLeaderIsLostMakesAMajorityWithTheOtherOne() {
+        members.subList(0, 2).forEach(node -> node.start(GROUP, initialMembers));
         long last = put("a");
         members.subList(0, 2).forEach(node -> awaitCount(node, last));
 
         leader().close();
-        members.get(2).start(GROUP, founders);
+        members.get(2).start(GROUP, initialMembers);
 
         assertThat(put("b")).isGreaterThan(last);
         awaitCount(members.get(2), last + 1);
@@ -327,7 +331,7 @@ class ThreeHostsTest {
         open().forEach(node -> node.host().flush());
 
         away.open();
-        away.start(GROUP, founders);
+        away.start(GROUP, initialMembers);
 
         awaitCount(away, put("after"));
         assertThat(away.register.replacements.get()).isZero();
@@ -349,7 +353,7 @@ class ThreeHostsTest {
         fillDisks();
 
         away.open();
-        away.start(GROUP, founders);
+        away.start(GROUP, initialMembers);
 
         awaitCount(away, put("while it is filled"));
         // The content shows a moment before the listener is told.
@@ -366,7 +370,7 @@ class ThreeHostsTest {
         long last = away.group(GROUP).status().appliedIndex();
         away.close();
         open().forEach(node -> Await.result(node.host().stop(GROUP)));
-        open().forEach(node -> node.start(GROUP, founders));
+        open().forEach(node -> node.start(GROUP, initialMembers));
         for (int i = 0; i < 20; i++) { // Ratis never purges the last 16 entries.
             put("b");
         }
@@ -375,7 +379,7 @@ class ThreeHostsTest {
         fillDisks(last);
 
         away.open();
-        away.start(GROUP, founders);
+        away.start(GROUP, initialMembers);
 
         awaitCount(away, count);
     }
@@ -389,7 +393,7 @@ class ThreeHostsTest {
         away.failures.set(7);
 
         away.open();
-        away.start(GROUP, founders);
+        away.start(GROUP, initialMembers);
 
         awaitCount(away, put("after"));
         assertThat(away.failures.get()).isNegative();
@@ -411,12 +415,12 @@ class ThreeHostsTest {
         TestNode fourth = new TestNode(new PeerId("n4", "00000004"), directory, nodes).open();
         fourth.start(GROUP, List.of());
         TestNode leaving = follower();
-        List<Peer> four = new ArrayList<>(founders);
+        List<Peer> four = new ArrayList<>(initialMembers);
         four.add(fourth.peer());
         List<Peer> three =
                 four.stream().filter(peer -> !peer.id().equals(leaving.id())).toList();
 
-        change(founders, four);
+        change(initialMembers, four);
         change(four, three);
         Await.result(leaving.host().leave(GROUP));
 
@@ -445,12 +449,12 @@ class ThreeHostsTest {
         TestNode reborn = new TestNode(new PeerId(lost.id().node(), "00000009"), directory.resolve("new"), nodes);
         reborn.openOn(port).start(GROUP, List.of());
         behind.open();
-        behind.start(GROUP, founders);
+        behind.start(GROUP, initialMembers);
 
         Await.never(Duration.ofSeconds(3), () -> behind.leads(GROUP), this::states);
         assertThat(reborn.group(GROUP).status().appliedIndex()).isNegative();
         leader.open();
-        leader.start(GROUP, founders);
+        leader.start(GROUP, initialMembers);
         awaitCount(behind, acknowledged);
     }
 
@@ -470,7 +474,7 @@ class ThreeHostsTest {
         put("a");
         change(one, oneHeard);
         change(oneHeard, twoHeard);
-        change(twoHeard, founders);
+        change(twoHeard, initialMembers);
         members.forEach(node -> awaitCount(node, put("b")));
 
         first.close();
@@ -486,7 +490,7 @@ class ThreeHostsTest {
         TestNode second = members.get(1);
         Peer listening = new Peer(second.id(), second.peer().address(), Peer.Kind.LISTENER);
         List<Peer> heard = List.of(first.peer(), listening);
-        List<Peer> both = founders.subList(0, 2);
+        List<Peer> both = initialMembers.subList(0, 2);
         first.start(GROUP, List.of(first.peer()));
         second.start(GROUP, List.of());
         put("a");
@@ -518,7 +522,7 @@ class ThreeHostsTest {
 
         assertThatThrownBy(() -> Await.available(
                         () -> Await.result(leader().host()
-                                .changeMembers(GROUP, founders.subList(0, 2), founders.subList(0, 1))
+                                .changeMembers(GROUP, initialMembers.subList(0, 2), initialMembers.subList(0, 1))
                                 .thenApply(done -> true)),
                         this::states))
                 .isInstanceOf(IllegalStateException.class);

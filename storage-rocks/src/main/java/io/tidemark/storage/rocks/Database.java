@@ -69,7 +69,7 @@ final class Database {
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
 
     /** Open cursors and views: each frees its own native things when run. */
-    private final Set<Runnable> borrowers = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> followerReads = ConcurrentHashMap.newKeySet();
 
     private final Map<Table, ColumnFamilyHandle> families = new HashMap<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -180,14 +180,14 @@ final class Database {
 
     /** Has it run, if the database is closed before {@link #release}. */
     void add(Runnable borrower) {
-        borrowers.add(borrower);
+        followerReads.add(borrower);
     }
 
     /** Runs the borrower unless that was done; any time, also after the database was closed. */
     void release(Runnable borrower) {
         lifetime.readLock().lock();
         try {
-            if (borrowers.remove(borrower)) {
+            if (followerReads.remove(borrower)) {
                 borrower.run();
             }
         } finally {
@@ -268,8 +268,8 @@ final class Database {
         exclusively(() -> {
             if (open) {
                 open = false;
-                borrowers.forEach(Runnable::run);
-                borrowers.clear();
+                followerReads.forEach(Runnable::run);
+                followerReads.clear();
                 freeAll();
             }
         });

@@ -99,7 +99,7 @@ final class FlushMarker {
             Files.writeString(
                     file, text(sequence), StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            LOG.warn("the note of the last flush can't be written file={} cause={}", file, e.toString());
+            LOG.warn("can't write the flush marker file={} cause={}", file, e.toString());
         }
     }
 

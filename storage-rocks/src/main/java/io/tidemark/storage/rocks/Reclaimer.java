@@ -1,10 +1,10 @@
 package io.tidemark.storage.rocks;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.rocks.Deletions.Span;
+import io.tidemark.storage.runtime.DaemonThreads;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,7 +67,7 @@ final class Reclaimer implements AutoCloseable {
     Reclaimer(Database database, List<ValueFiles> valueFiles) {
         this.database = database;
         this.valueFiles = valueFiles;
-        later(this::look, LOOK_MILLIS);
+        later(this::tick, LOOK_MILLIS);
         later(this::review, LOOK_MILLIS);
     }
 
@@ -89,12 +89,12 @@ final class Reclaimer implements AutoCloseable {
                 .toList());
     }
 
-    private void look() {
+    private void tick() {
         List<Span> due = database.deletions().takeDue();
         if (!due.isEmpty()) {
             reclaim(due);
         }
-        later(this::look, LOOK_MILLIS);
+        later(this::tick, LOOK_MILLIS);
     }
 
     private void review() {
@@ -121,10 +121,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     private static void warn(ValueFiles files, RocksDBException cause) {
-        LOG.warn(
-                "the files of large values can't be looked after table={} cause={}",
-                files.table().name(),
-                cause.toString());
+        LOG.warn("blob file maintenance failed table={} cause={}", files.table().name(), cause.toString());
     }
 
     private void reclaim(List<Span> spans) {
@@ -210,7 +207,7 @@ final class Reclaimer implements AutoCloseable {
         try {
             thread.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the store is closed; the next start finds what is left");
+            LOG.debug("the store is closed; the next start reclaims the remaining space");
         }
     }
 
@@ -243,14 +240,16 @@ final class Reclaimer implements AutoCloseable {
         } catch (RocksDBException | StorageException e) {
             if (!closed.get()) {
                 LOG.warn(
-                        "space of deleted ranges isn't given back yet ranges={} cause={}", ranges.size(), e.toString());
+                        "the space of deleted ranges isn't reclaimed yet ranges={} cause={}",
+                        ranges.size(),
+                        e.toString());
                 synchronized (waiting) {
                     waiting.addAll(ranges);
                 }
                 later(this::reclaimWaiting, RETRY_MILLIS);
             }
         } catch (IllegalStateException e) {
-            LOG.debug("the store was closed; the next start finds what is left", e);
+            LOG.debug("the store was closed; the next start reclaims the remaining space", e);
         }
     }
 
@@ -278,7 +277,7 @@ final class Reclaimer implements AutoCloseable {
             }
         } catch (RocksDBException | StorageException e) {
             if (!closed.get()) {
-                LOG.warn("large values weren't written anew; the next start tries again cause={}", e.toString());
+                LOG.warn("blob files weren't compacted; the next start tries again cause={}", e.toString());
             }
         } catch (IllegalStateException e) {
             LOG.debug("the store was closed; the next start tries again", e);
@@ -287,7 +286,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void rewrite(ValueFiles files) throws RocksDBException {
         LOG.info(
-                "large values are written anew, to free what was deleted before table={}",
+                "compacting blob files to reclaim deleted values table={}",
                 files.table().name());
         files.rewrite(whole);
     }

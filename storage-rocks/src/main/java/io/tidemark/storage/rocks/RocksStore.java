@@ -39,7 +39,7 @@ public final class RocksStore implements Store {
     private final RangeNumbers numbers;
 
     /** Changes that an error has interrupted: they are half made. */
-    private final List<Amendment> interrupted = new ArrayList<>();
+    private final List<StagedChanges> interrupted = new ArrayList<>();
 
     /**
      * What takes back commits whose flush has failed. RocksDB refuses writes then, and makes the commit durable all the same
@@ -142,8 +142,9 @@ public final class RocksStore implements Store {
         }
     }
 
-    Amendment amendment(String owner, int number) {
-        return new Amendment(database, new LiveRange(database, owner, new Range(number), unflushedBytes::addAndGet));
+    StagedChanges amendment(String owner, int number) {
+        return new StagedChanges(
+                database, new LiveRange(database, owner, new Range(number), unflushedBytes::addAndGet));
     }
 
     @Override
@@ -256,7 +257,7 @@ public final class RocksStore implements Store {
     private void deleteLeftOvers() {
         TreeSet<Integer> used = new TreeSet<>();
         live.values().forEach(store -> used.add(store.range().number()));
-        for (int number : LeftOvers.find(database, used)) {
+        for (int number : OrphanedRanges.find(database, used)) {
             numbers.delete(number);
             reclaimer.reclaim(number);
         }
@@ -313,7 +314,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    private void finishChanges(Amendment amendment) {
+    private void finishChanges(StagedChanges amendment) {
         try {
             makeChanges(amendment);
         } catch (RuntimeException e) {
@@ -328,7 +329,7 @@ public final class RocksStore implements Store {
     }
 
     /** From then on the changes will be made, whatever happens: the next start goes on where this process can't. */
-    void beginChanges(Amendment amendment) {
+    void beginChanges(StagedChanges amendment) {
         structure.lock();
         try {
             writeTakeBacks();
@@ -341,7 +342,7 @@ public final class RocksStore implements Store {
     }
 
     /** Without the lock at first: there may be much to do, and others must be able to flush. */
-    private void makeChanges(Amendment amendment) {
+    private void makeChanges(StagedChanges amendment) {
         LiveRange target = target(amendment);
         amendment.applyTo(target);
         structure.lock();
@@ -355,7 +356,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    private LiveRange target(Amendment amendment) {
+    private LiveRange target(StagedChanges amendment) {
         structure.lock();
         try {
             LiveRange target = live.get(amendment.owner());
@@ -372,7 +373,7 @@ public final class RocksStore implements Store {
     private void finishAmending() {
         numbers.amended().forEach((owner, number) -> {
             if (live.containsKey(owner)) {
-                LOG.info("changes are finished that were interrupted owner={}", owner);
+                LOG.info("completing interrupted changes owner={}", owner);
                 makeChanges(amendment(owner, number));
             } else {
                 numbers.endAmending(owner);
@@ -403,10 +404,10 @@ public final class RocksStore implements Store {
     }
 
     private final class Amending implements StagedRange {
-        private final Amendment amendment;
+        private final StagedChanges amendment;
         private boolean begun;
 
-        Amending(Amendment amendment) {
+        Amending(StagedChanges amendment) {
             this.amendment = amendment;
         }
 

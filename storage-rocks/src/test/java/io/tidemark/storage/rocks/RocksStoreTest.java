@@ -156,7 +156,7 @@ class RocksStoreTest extends StoreContractTest {
         put(group, "gone", "old");
         put(group, "stays", "old");
         RocksStore running = (RocksStore) store;
-        Amendment amendment = running.amendment("a", 100);
+        StagedChanges amendment = running.amendment("a", 100);
         WriteBatch batch = amendment.changes().batch();
         batch.deleteRange(SMALL, bytes("gone"), bytes("h"));
         batch.put(SMALL, bytes("changed"), bytes("new"));

@@ -20,10 +20,10 @@ import io.tidemark.stream.command.proto.RemoveExpiredRecord;
 import io.tidemark.stream.command.proto.ResetConsumerRecord;
 import io.tidemark.stream.command.proto.ResetRecord;
 import io.tidemark.stream.command.proto.TakeRecord;
-import io.tidemark.stream.model.ConfigCodec;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.StoredNumbers;
 import io.tidemark.stream.model.ZoneOffsets;
+import io.tidemark.stream.model.config.ConfigCodec;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,7 +31,8 @@ import java.util.List;
 final class EntryMapping {
     private static final List<FrameOperation.Erase> ERASE_NUMBERS =
             List.of(FrameOperation.Erase.OVERWRITE, FrameOperation.Erase.UNLINK);
-    private static final List<Rules> RULES_NUMBERS = List.of(Rules.UP_TO_FORMAT_5, Rules.FORMAT_6, Rules.FORMAT_7);
+    private static final List<ApplyVersion> RULES_NUMBERS =
+            List.of(ApplyVersion.UP_TO_FORMAT_5, ApplyVersion.FORMAT_6, ApplyVersion.FORMAT_7);
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
     private EntryMapping() {}

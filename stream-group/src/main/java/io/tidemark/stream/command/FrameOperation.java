@@ -1,7 +1,7 @@
 package io.tidemark.stream.command;
 
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
 /** What a numbered frame carries: everything that a repetition would harm. */

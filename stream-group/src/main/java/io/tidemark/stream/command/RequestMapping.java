@@ -68,7 +68,7 @@ final class RequestMapping {
         } else if (request instanceof StreamRequest.GiveBack back) {
             record.setGiveBack(GiveBackRecord.newBuilder()
                     .setConsumer(back.consumer())
-                    .setLoan(back.loan())
+                    .setLoan(back.lease())
                     .setDelivered(back.delivered())
                     .setLast(back.last()));
         } else if (request instanceof StreamRequest.DescribeStream describe) {

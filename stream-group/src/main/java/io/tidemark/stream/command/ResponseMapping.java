@@ -19,12 +19,12 @@ import io.tidemark.stream.command.proto.StateRecord;
 import io.tidemark.stream.command.proto.StoredMessageRecord;
 import io.tidemark.stream.command.proto.StreamStatusRecord;
 import io.tidemark.stream.command.proto.SubjectCountRecord;
-import io.tidemark.stream.model.ConfigCodec;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamOrigins;
-import io.tidemark.stream.model.StreamSource;
 import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.config.ConfigCodec;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamOrigins;
+import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.message.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,10 @@ final class ResponseMapping {
             record.setConsumerStatuses(of);
         } else if (response instanceof StreamResponse.Messages messages) {
             record.setMessages(write(messages));
-        } else if (response instanceof StreamResponse.Lent lent) {
-            record.setLent(write(lent));
+        } else if (response instanceof StreamResponse.Leased leased) {
+            record.setLent(write(leased));
         } else {
-            record.setAccepted(AcceptedRecord.newBuilder().setLendable(response instanceof StreamResponse.Lendable));
+            record.setAccepted(AcceptedRecord.newBuilder().setLendable(response instanceof StreamResponse.Leasable));
         }
         return record.build();
     }
@@ -68,7 +68,7 @@ final class ResponseMapping {
         return switch (record.getResponseCase()) {
             case REPLIED -> new StreamResponse.Replied(ReplyMapping.read(record.getReplied()));
             case ACCEPTED ->
-                record.getAccepted().getLendable() ? new StreamResponse.Lendable() : new StreamResponse.Accepted();
+                record.getAccepted().getLendable() ? new StreamResponse.Leasable() : new StreamResponse.Accepted();
             case LENT -> read(record.getLent());
             case REFUSED -> new StreamResponse.Refused(ReplyMapping.read(record.getRefused()));
             case NOT_NOW ->
@@ -88,22 +88,22 @@ final class ResponseMapping {
         };
     }
 
-    private static LentRecord write(StreamResponse.Lent lent) {
+    private static LentRecord write(StreamResponse.Leased leased) {
         return LentRecord.newBuilder()
-                .setLoan(lent.loan())
-                .setAccount(lent.account())
-                .setStreamName(lent.streamName())
-                .setConfig(ProtoBytes.wrap(ConfigCodec.encode(lent.config())))
-                .setConsumerSequence(lent.consumerSequence())
-                .setFrom(lent.from())
-                .setLast(lent.last())
-                .setPending(lent.pending())
-                .setGone(lent.gone())
+                .setLoan(leased.lease())
+                .setAccount(leased.account())
+                .setStreamName(leased.streamName())
+                .setConfig(ProtoBytes.wrap(ConfigCodec.encode(leased.config())))
+                .setConsumerSequence(leased.consumerSequence())
+                .setFrom(leased.from())
+                .setLast(leased.last())
+                .setPending(leased.pending())
+                .setGone(leased.gone())
                 .build();
     }
 
     private static StreamResponse read(LentRecord record) {
-        return new StreamResponse.Lent(
+        return new StreamResponse.Leased(
                 record.getLoan(),
                 record.getAccount(),
                 record.getStreamName(),

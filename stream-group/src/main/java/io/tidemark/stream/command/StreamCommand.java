@@ -1,9 +1,9 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
 /**
@@ -189,7 +189,7 @@ public sealed interface StreamCommand {
      * Store what was read from another stream. It comes once: nothing happens where the stream has gone on from another
      * place there meanwhile.
      *
-     * @param source which of the stream's sources, see {@link io.tidemark.stream.model.StreamSource#key}
+     * @param source which of the stream's sources, see {@link io.tidemark.stream.model.config.StreamSource#key}
      * @param previous up to where that source was read before, as this stream's log says; 0: nothing was
      * @param lastSequence up to where it is read with these messages
      * @param origin tells the stream that was read from others that had its name before; empty in older logs

@@ -1,6 +1,6 @@
 package io.tidemark.stream.command;
 
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
 /** What a stream's leader should know or do because of an applied command. Names the stream by its short number. */

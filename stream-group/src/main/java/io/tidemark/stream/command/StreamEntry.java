@@ -12,18 +12,19 @@ import java.util.List;
  * @param stream the number that the meta group counted for the stream
  * @param zones the time zones that the command's schedules name, as the leader knows them
  */
-public record StreamEntry(int stream, StreamCommand command, Rules rules, List<ZoneOffsets> zones) implements Command {
+public record StreamEntry(int stream, StreamCommand command, ApplyVersion rules, List<ZoneOffsets> zones)
+        implements Command {
     public StreamEntry {
         zones = List.copyOf(zones);
     }
 
-    public StreamEntry(int stream, StreamCommand command, Rules rules) {
+    public StreamEntry(int stream, StreamCommand command, ApplyVersion rules) {
         this(stream, command, rules, List.of());
     }
 
     /** With rules that each linked node can read; the group that it is proposed to puts in those of the cluster's level. */
     public StreamEntry(int stream, StreamCommand command) {
-        this(stream, command, Rules.at(FeatureLevels.BUILD.oldest()));
+        this(stream, command, ApplyVersion.at(FeatureLevels.BUILD.oldest()));
     }
 
     public StreamEntry with(List<ZoneOffsets> others) {
@@ -32,8 +33,8 @@ public record StreamEntry(int stream, StreamCommand command, Rules rules, List<Z
 
     @Override
     public StreamEntry atLevel(int level) {
-        Rules wanted = Rules.at(level);
-        return wanted == rules ? this : new StreamEntry(stream, command, wanted, zones);
+        ApplyVersion desired = ApplyVersion.at(level);
+        return desired == rules ? this : new StreamEntry(stream, command, desired, zones);
     }
 
     @Override

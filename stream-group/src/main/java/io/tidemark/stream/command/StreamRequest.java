@@ -37,13 +37,13 @@ public sealed interface StreamRequest {
     }
 
     /**
-     * A pull request. Answered by {@link StreamResponse.Accepted} or {@link StreamResponse.Lendable}; messages and statuses go to
+     * A pull request. Answered by {@link StreamResponse.Accepted} or {@link StreamResponse.Leasable}; messages and statuses go to
      * {@code reply}.
      */
     record Pull(int stream, String consumer, String reply, PullSpec spec) implements StreamRequest {}
 
     /**
-     * A node wants to serve a consumer from its own replica for a moment. Answered by {@link StreamResponse.Lent}, or by {@link
+     * A node wants to serve a consumer from its own replica for a moment. Answered by {@link StreamResponse.Leased}, or by {@link
      * StreamResponse.Accepted} where the leader keeps it.
      */
     record Borrow(int stream, String consumer, String node) implements StreamRequest {}
@@ -54,7 +54,7 @@ public sealed interface StreamRequest {
      * @param delivered how many messages the borrower has given out
      * @param last the stream's sequence of the last of them; 0 where there is none
      */
-    record GiveBack(int stream, String consumer, long loan, long delivered, long last) implements StreamRequest {}
+    record GiveBack(int stream, String consumer, long lease, long delivered, long last) implements StreamRequest {}
 
     /**
      * The client's answer to a flow control request of a push consumer.

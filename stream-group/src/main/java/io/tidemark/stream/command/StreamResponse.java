@@ -3,12 +3,12 @@ package io.tidemark.stream.command;
 import io.tidemark.raft.GroupStatus;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
-import io.tidemark.stream.model.ConsumerConfig;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamSource;
 import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.message.StoredMessage;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +22,20 @@ public sealed interface StreamResponse {
     record Accepted() implements StreamResponse {}
 
     /** A pull was taken, and its consumer can be borrowed. */
-    record Lendable() implements StreamResponse {}
+    record Leasable() implements StreamResponse {}
 
     /**
      * A consumer that its leader doesn't serve until it is given back. All that the leader has delivered has reached the borrower.
      *
-     * @param loan names it when it is given back
+     * @param lease names it when it is given back
      * @param consumerSequence of the last delivery
      * @param from the stream's sequence at which to go on
      * @param last the stream's last sequence
      * @param pending how many messages between these two pass the consumer's filter
      * @param gone how many of the stream's sequences have no message: a replica with fewer has yet to apply a removal
      */
-    record Lent(
-            long loan,
+    record Leased(
+            long lease,
             String account,
             String streamName,
             ConsumerConfig config,

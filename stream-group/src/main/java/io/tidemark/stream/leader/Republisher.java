@@ -1,14 +1,14 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
 import io.tidemark.stream.command.StreamEffect.MessagesArrived;
-import io.tidemark.stream.model.HeaderBlock;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamFeatures.Republish;
-import io.tidemark.stream.model.Subject;
-import io.tidemark.stream.model.SubjectMapper;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamFeatures.Republish;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectMapper;
+import io.tidemark.stream.port.Outbox;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

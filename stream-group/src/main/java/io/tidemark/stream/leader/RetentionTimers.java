@@ -1,6 +1,9 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.leader.context.LazyView;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.leader.context.LeaderScope;
 import io.tidemark.stream.model.Durations;
 import java.util.List;
 import java.util.Set;
@@ -68,7 +71,7 @@ final class RetentionTimers {
         }
     }
 
-    void advance(@Nullable LeaderScope scope, RunView view, long nowNanos) {
+    void advance(@Nullable LeaderScope scope, LazyView view, long nowNanos) {
         if (scope != null && !isExpiring && nowNanos >= nextAgeCheckNanos) {
             sweep(scope.config().limits().maxAgeNanos(), view, nowNanos);
         }
@@ -78,7 +81,7 @@ final class RetentionTimers {
     }
 
     /** Proposes the removal of what is too old, and looks when the next message will be. */
-    private void sweep(long maxAgeNanos, RunView view, long nowNanos) {
+    private void sweep(long maxAgeNanos, LazyView view, long nowNanos) {
         long firstTimeNanos = maxAgeNanos == 0 ? 0 : view.reader().firstAgingTimeNanos();
         if (firstTimeNanos == 0) {
             nextAgeCheckNanos = Long.MAX_VALUE;

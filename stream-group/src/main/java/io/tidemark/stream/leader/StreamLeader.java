@@ -1,7 +1,6 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.View;
-import io.tidemark.stream.Outbox;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.ConsumerInactive;
@@ -17,11 +16,31 @@ import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.command.StreamResponse.OriginStatus;
-import io.tidemark.stream.model.SourcingConsumer;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.state.ConsumerReader;
-import io.tidemark.stream.state.ConsumerSnapshot;
-import io.tidemark.stream.state.StreamReader;
+import io.tidemark.stream.leader.consumer.ConsumerDescription;
+import io.tidemark.stream.leader.consumer.ConsumerLeases;
+import io.tidemark.stream.leader.consumer.ConsumerService;
+import io.tidemark.stream.leader.consumer.ProgressLog;
+import io.tidemark.stream.leader.consumer.ServedConsumers;
+import io.tidemark.stream.leader.consumer.WorkQueueCleanup;
+import io.tidemark.stream.leader.context.AdvisorySink;
+import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.context.LazyView;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.leader.context.LeaderScope;
+import io.tidemark.stream.leader.context.StreamBlocks;
+import io.tidemark.stream.leader.delivery.StatusHeaders;
+import io.tidemark.stream.leader.desired.DesiredStateReconciler;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.leader.desired.ReconcileWaiters;
+import io.tidemark.stream.leader.sourcing.SourceFetchers;
+import io.tidemark.stream.leader.sourcing.SourceReader;
+import io.tidemark.stream.leader.sourcing.WaitingFetches;
+import io.tidemark.stream.model.config.SourcingConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.port.Outbox;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,22 +68,22 @@ public final class StreamLeader {
     private final Ports ports;
     private final SplittableRandom random;
     private final ServedConsumers consumers = new ServedConsumers();
-    private final Loans loans;
+    private final ConsumerLeases leases;
     private final ProgressLog progress;
     private final RetentionTimers retention;
-    private final WantedLog wanted;
-    private final FinishedJobs finishedJobs;
+    private final DesiredStateReconciler desired;
+    private final WorkQueueCleanup finishedJobs;
     private final Republisher republisher;
     /** What came before the consumers were known here, in order. */
-    private final LogWaits readyWaits = new LogWaits();
+    private final ReconcileWaiters readyWaits = new ReconcileWaiters();
 
-    private final HeldBlocks blocks;
+    private final StreamBlocks blocks;
 
-    private final AwaitedMessages awaited = new AwaitedMessages();
+    private final WaitingFetches awaited = new WaitingFetches();
 
     private final AwaitedCounts counts = new AwaitedCounts();
-    private OriginFeeds feeds = OriginFeeds.NONE;
-    private @Nullable DeadLetterOffice deadLetters;
+    private SourceFetchers feeds = SourceFetchers.NONE;
+    private @Nullable DeadLetterForwarder deadLetters;
     private @Nullable LeaderScope scope;
     private long retiredUntilNanos = Long.MIN_VALUE;
     private long expectedRunNanos = Long.MAX_VALUE;
@@ -77,12 +96,12 @@ public final class StreamLeader {
         this.log = log;
         this.ports = ports;
         random = new SplittableRandom(seed);
-        loans = new Loans(consumers, random);
+        leases = new ConsumerLeases(consumers, random);
         progress = new ProgressLog(stream, log, consumers, ports.nowNanos());
         retention = new RetentionTimers(log, ports.epochNanos(), nowNanos);
-        finishedJobs = new FinishedJobs(stream, log);
+        finishedJobs = new WorkQueueCleanup(stream, log);
         republisher = new Republisher(stream, ports.outbox(), random);
-        wanted = new WantedLog(stream, log, ports.nowNanos(), new WantedLog.Steps() {
+        desired = new DesiredStateReconciler(stream, log, ports.nowNanos(), new DesiredStateReconciler.Steps() {
             @Override
             public void removing(String consumerId) {
                 // The log hears first of the acks that came before.
@@ -91,13 +110,13 @@ public final class StreamLeader {
             }
 
             @Override
-            public void reached(WantedStream target, RunView view) {
+            public void reached(DesiredStream target, LazyView view) {
                 openScope(target, view, ports.nowNanos().getAsLong());
             }
         });
         try (View view = log.localView()) {
             StreamReader reader = new StreamReader(view, stream);
-            blocks = new HeldBlocks(ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
+            blocks = new StreamBlocks(ports.blocks(), reader.config() == null ? 0 : reader.lastSequence());
             republisher.configured(reader.config());
             if (reader.needsFreeing()) {
                 retention.free();
@@ -120,7 +139,7 @@ public final class StreamLeader {
             InterestWatch watch,
             Consumer<String> onInactive,
             BlockCache blocks,
-            OriginReader origins,
+            SourceReader origins,
             OtherStreams others) {}
 
     /** Watches interest in a push consumer's subject; changes come back as {@link StreamLeader#interestChanged}. */
@@ -131,9 +150,9 @@ public final class StreamLeader {
     // ---- wanted state
 
     /** What the meta group wants; the difference is proposed. Older than the last one: ignored. */
-    public void wanted(WantedStream newWanted) {
-        republisher.belongsTo(newWanted.account());
-        wanted.want(newWanted);
+    public void desired(DesiredStream newDesired) {
+        republisher.belongsTo(newDesired.account());
+        desired.want(newDesired);
     }
 
     /**
@@ -142,7 +161,7 @@ public final class StreamLeader {
      * @param turnedAway run in its place where too many wait, or the wait takes too long; so in all waits for the log
      */
     public void whenApplied(long revision, Runnable then, Runnable turnedAway) {
-        wanted.whenReached(revision, then, turnedAway);
+        desired.whenReached(revision, then, turnedAway);
     }
 
     /**
@@ -150,7 +169,7 @@ public final class StreamLeader {
      * info first.
      */
     public void whenDescribable(long revision, Runnable then, Runnable turnedAway) {
-        if (wanted.hasStoppedAsConfigured(revision)) {
+        if (desired.hasStoppedAsConfigured(revision)) {
             then.run();
         } else {
             whenApplied(revision, then, turnedAway);
@@ -173,11 +192,11 @@ public final class StreamLeader {
 
     /** Runs {@code then} once a consumer that is wanted is served, or this has stopped; at once for any other. */
     public void whenServed(String consumer, Runnable then, Runnable turnedAway) {
-        WantedStream target = wanted.wanted();
+        DesiredStream target = desired.desired();
         if (target != null
                 && consumers.named(consumer) == null
                 && target.consumers().containsKey(consumer)) {
-            wanted.whenReached(target.metaRevision(), then, turnedAway);
+            desired.whenReached(target.metaRevision(), then, turnedAway);
         } else {
             then.run();
         }
@@ -185,7 +204,7 @@ public final class StreamLeader {
 
     /** Runs {@code then} once the stream's counts leave out all that is hidden, or after a while. */
     public void whenCounted(long nowNanos, Runnable then) {
-        if (isStopped || !blocks.mayHoldDoomed()) {
+        if (isStopped || !blocks.mayHoldPendingDeletes()) {
             then.run();
         } else {
             counts.add(nowNanos, then);
@@ -193,7 +212,7 @@ public final class StreamLeader {
     }
 
     /** The account is known: consumers can be served. */
-    private void openScope(@Nullable WantedStream target, RunView view, long nowNanos) {
+    private void openScope(@Nullable DesiredStream target, LazyView view, long nowNanos) {
         StreamConfig config = view.reader().config();
         if (config == null || target == null) {
             return;
@@ -213,7 +232,8 @@ public final class StreamLeader {
             feeds = feeds.following(scope, log, ports.origins(), view, ports.nowNanos());
         }
         if (isFirst) {
-            deadLetters = new DeadLetterOffice(stream, target.streamId(), view, log, ports.others(), ports.nowNanos());
+            deadLetters =
+                    new DeadLetterForwarder(stream, target.streamId(), view, log, ports.others(), ports.nowNanos());
             for (ConsumerSnapshot snapshot : new ConsumerReader(view.view(), stream).all()) {
                 openConsumer(snapshot, view, nowNanos);
             }
@@ -221,7 +241,7 @@ public final class StreamLeader {
         }
     }
 
-    private void openConsumer(ConsumerSnapshot snapshot, RunView view, long nowNanos) {
+    private void openConsumer(ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
         LeaderScope current = scope;
         if (current == null) {
             return;
@@ -258,7 +278,7 @@ public final class StreamLeader {
         } else if (effect instanceof ConsumerReset reset) {
             held(reset.consumerId()).forEach(service -> reset(service, nowNanos));
         } else if (effect instanceof ConsumerRemoved removed) {
-            consumerRemoved(removed.consumerId(), Statuses.CONSUMER_DELETED);
+            consumerRemoved(removed.consumerId(), StatusHeaders.CONSUMER_DELETED);
         } else if (effect instanceof PendingRemoved removed) {
             held(removed.consumerId()).forEach(service -> {
                 service.pendingRemoved(removed.deliveries());
@@ -314,7 +334,7 @@ public final class StreamLeader {
     }
 
     private void consumerPut(String id, long nowNanos) {
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             ConsumerReader reader = new ConsumerReader(view.view(), stream);
             ConsumerSnapshot snapshot = consumers.find(id) == null ? reader.find(id) : reader.outline(id);
             if (snapshot != null) {
@@ -324,7 +344,7 @@ public final class StreamLeader {
     }
 
     private void reset(ConsumerService service, long nowNanos) {
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             ConsumerSnapshot snapshot = new ConsumerReader(view.view(), stream).find(service.id());
             if (snapshot != null) {
                 service.reset(snapshot, view, nowNanos);
@@ -350,9 +370,9 @@ public final class StreamLeader {
     }
 
     private void configured(long nowNanos) {
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             republisher.configured(view.reader().config());
-            openScope(wanted.wanted(), view, nowNanos);
+            openScope(desired.desired(), view, nowNanos);
             LeaderScope current = scope;
             if (current != null) {
                 consumers.all().forEach(service -> service.reconfigure(current, service.config(), view, nowNanos));
@@ -368,7 +388,7 @@ public final class StreamLeader {
         if (service == null) {
             return false;
         }
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             acks.forEach(ack -> service.ack(ack, view, nowNanos));
         }
         consumers.ready(service);
@@ -394,15 +414,15 @@ public final class StreamLeader {
         if (service == null) {
             return false;
         }
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             service.pull(reply, spec, view, nowNanos);
         }
         consumers.ready(service);
         return true;
     }
 
-    public Loans loans() {
-        return loans;
+    public ConsumerLeases leases() {
+        return leases;
     }
 
     /** Ends the pin of a consumer's client. Returns false where there is no such consumer or group here. */
@@ -451,9 +471,9 @@ public final class StreamLeader {
      * Another leader is to follow: serves nobody for a while, records what that one should know, ends the waiting pulls, and
      * runs {@code then}.
      */
-    public void retire(Retirement why, long nowNanos, Runnable then) {
+    public void retire(StepDownReason why, long nowNanos, Runnable then) {
         retiredUntilNanos = nowNanos + RETIREMENT_NANOS;
-        loans.whenBack(
+        leases.whenBack(
                 name -> true,
                 () -> recordAll(MAX_LAST_ENTRIES, ports.nowNanos().getAsLong(), () -> {
                     endPulls(why);
@@ -461,19 +481,19 @@ public final class StreamLeader {
                 }));
     }
 
-    private void endPulls(Retirement why) {
+    private void endPulls(StepDownReason why) {
         LeaderScope current = scope;
-        boolean isLast = why == Retirement.SHUTDOWN
+        boolean isLast = why == StepDownReason.SHUTDOWN
                 && current != null
                 && current.config().replicas() == 1;
-        String status = isLast ? Statuses.SERVER_SHUTDOWN : Statuses.LEADERSHIP_CHANGE;
+        String status = isLast ? StatusHeaders.SERVER_SHUTDOWN : StatusHeaders.LEADERSHIP_CHANGE;
         consumers.all().forEach(service -> service.pulls.endAll(status, isLast));
     }
 
     /** At most so many entries: a group without a majority records nothing. */
     private void recordAll(int entries, long nowNanos, Runnable then) {
         List<ConsumerService> all = List.copyOf(consumers.all());
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             all.forEach(service -> service.recordAll(view));
         }
         Runnable again = () -> recordAll(entries - 1, ports.nowNanos().getAsLong(), then);
@@ -498,7 +518,7 @@ public final class StreamLeader {
     /** The consumers of these names (none: all) as {@code view} holds them, sorted by name. */
     public List<ConsumerStatus> describe(View view, List<String> names) {
         List<ConsumerStatus> statuses = new ArrayList<>();
-        try (RunView local = new RunView(log, stream)) {
+        try (LazyView local = new LazyView(log, stream)) {
             ConsumerReader reader = new ConsumerReader(view, stream);
             List<String> ids = names.isEmpty() ? reader.ids() : new ArrayList<>();
             for (String name : names) {
@@ -539,22 +559,22 @@ public final class StreamLeader {
         }
         notePause(nowNanos);
         awaited.tick(nowNanos, blocks.last());
-        try (RunView view = new RunView(log, stream)) {
+        try (LazyView view = new LazyView(log, stream)) {
             consumers.tick(nowNanos);
             boolean isServing = nowNanos >= retiredUntilNanos;
             if (isServing) {
                 serve(view, nowNanos);
             }
-            loans.advance(view, isServing, nowNanos);
+            leases.advance(view, isServing, nowNanos);
             retention.advance(scope, view, nowNanos);
             finishedJobs.advance(view, nowNanos);
-            counts.advance(() -> blocks.holdsDoomed(view), nowNanos);
+            counts.advance(() -> blocks.holdsPendingDeletes(view), nowNanos);
             if (deadLetters != null && scope != null) {
                 deadLetters.advance(scope, view, nowNanos);
             }
         }
         feeds.advance(nowNanos);
-        wanted.advance(nowNanos);
+        desired.advance(nowNanos);
         readyWaits.advance(nowNanos);
         expectedRunNanos = nextDeadlineNanos();
     }
@@ -570,7 +590,7 @@ public final class StreamLeader {
         lastRunNanos = nowNanos;
     }
 
-    private void serve(RunView view, long nowNanos) {
+    private void serve(LazyView view, long nowNanos) {
         List<ConsumerService> served = consumers.takeReady();
         for (ConsumerService service : served) {
             service.tick(nowNanos);
@@ -599,13 +619,13 @@ public final class StreamLeader {
         if (canServe && nextServeNanos <= lastRunNanos) {
             return Long.MIN_VALUE;
         }
-        long deadline = Math.min(retention.nextDeadlineNanos(scope != null), wanted.nextDeadlineNanos());
+        long deadline = Math.min(retention.nextDeadlineNanos(scope != null), desired.nextDeadlineNanos());
         deadline = Math.min(deadline, readyWaits.nextDeadlineNanos());
         if (canServe) {
             deadline = Math.min(deadline, nextServeNanos);
         }
         deadline = Math.min(deadline, Math.min(feeds.nextDeadlineNanos(), finishedJobs.nextDeadlineNanos()));
-        deadline = Math.min(deadline, Math.min(loans.nextDeadlineNanos(), counts.nextDeadlineNanos()));
+        deadline = Math.min(deadline, Math.min(leases.nextDeadlineNanos(), counts.nextDeadlineNanos()));
         if (deadLetters != null) {
             deadline = Math.min(deadline, deadLetters.nextDeadlineNanos());
         }
@@ -619,23 +639,23 @@ public final class StreamLeader {
 
     /** This member doesn't lead any more. */
     public void stepDown() {
-        stop(Statuses.LEADERSHIP_CHANGE);
+        stop(StatusHeaders.LEADERSHIP_CHANGE);
     }
 
     /** The stream is being removed. */
     public void removed() {
-        stop(Statuses.CONSUMER_DELETED);
+        stop(StatusHeaders.CONSUMER_DELETED);
     }
 
     private void stop(String status) {
         isStopped = true;
         blocks.release();
         consumers.all().forEach(service -> service.stop(status));
-        wanted.stop();
+        desired.stop();
         republisher.stop();
         readyWaits.releaseAll();
         progress.stop();
-        loans.stop(ports.nowNanos().getAsLong());
+        leases.stop(ports.nowNanos().getAsLong());
         awaited.stop();
         counts.advance(() -> false, Long.MAX_VALUE);
         feeds.close();
@@ -648,7 +668,7 @@ public final class StreamLeader {
 
     /** Any thread: how many consumers the view holds. They are counted there only while the log is behind what is wanted. */
     public int consumerCount(View view) {
-        return wanted.consumerCount(new ConsumerReader(view, stream));
+        return desired.consumerCount(new ConsumerReader(view, stream));
     }
 
     /** True once this has stopped: what waits must ask the next leader. */

@@ -29,7 +29,7 @@ public final class ApiLevel {
     }
 
     /** The metadata as stored: the server's three keys are its own, whatever was given. */
-    static Map<String, String> stored(Map<String, String> given, int requiredLevel) {
+    public static Map<String, String> stored(Map<String, String> given, int requiredLevel) {
         Map<String, String> stored = new TreeMap<>(plain(given));
         stored.put(REQUIRED_LEVEL_KEY, Integer.toString(requiredLevel));
         return stored;
@@ -44,7 +44,7 @@ public final class ApiLevel {
     }
 
     /** Without the server's three keys: what two configs are compared by. */
-    static Map<String, String> plain(Map<String, String> metadata) {
+    public static Map<String, String> plain(Map<String, String> metadata) {
         Map<String, String> plain = new TreeMap<>(metadata);
         plain.remove(REQUIRED_LEVEL_KEY);
         plain.remove(VERSION_KEY);

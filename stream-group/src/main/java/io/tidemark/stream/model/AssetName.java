@@ -22,16 +22,16 @@ public final class AssetName {
         return true;
     }
 
-    static boolean isTooLong(String name) {
+    public static boolean isTooLong(String name) {
         return sizeOf(name) > MAX_SIZE;
     }
 
-    static boolean hasPathSeparator(String name) {
+    public static boolean hasPathSeparator(String name) {
         return name.indexOf('/') >= 0 || name.indexOf('\\') >= 0;
     }
 
     /** In bytes of UTF-8. */
-    static int sizeOf(String text) {
+    public static int sizeOf(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 }

@@ -35,7 +35,7 @@ final class OpenStreams {
     @Nullable
     ReplicatedStream find(int number, Reads reads) {
         ReplicatedStream stream = streams.get(number);
-        if (stream == null && !Departure.isDone(reads, number)) {
+        if (stream == null && !GroupSplit.isDone(reads, number)) {
             stream = ReplicatedStream.open(number, maxRemoved, reads);
             if (stream != null) {
                 streams.put(number, stream);

@@ -4,8 +4,8 @@ import io.tidemark.raft.Position;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.command.StreamCommand.Frame;
@@ -27,13 +27,37 @@ import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
-import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.OriginMark;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.SourceHeader;
+import io.tidemark.stream.state.append.Appender;
+import io.tidemark.stream.state.append.DueWork;
+import io.tidemark.stream.state.append.Expiry;
+import io.tidemark.stream.state.append.PublishValidator;
+import io.tidemark.stream.state.content.ConsumerState;
+import io.tidemark.stream.state.content.EntryZones;
+import io.tidemark.stream.state.content.ProgressValidator;
+import io.tidemark.stream.state.content.StreamContent;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.removal.BlockCompaction;
+import io.tidemark.stream.state.removal.BlockOverlapRepair;
+import io.tidemark.stream.state.removal.Eviction;
+import io.tidemark.stream.state.removal.IncrementalRemoval;
+import io.tidemark.stream.state.removal.IndexSweep;
+import io.tidemark.stream.state.removal.PrefixTruncation;
+import io.tidemark.stream.state.removal.Removal;
+import io.tidemark.stream.state.table.BlockInfo;
+import io.tidemark.stream.state.table.DeadLetters;
+import io.tidemark.stream.state.table.Proposers;
+import io.tidemark.stream.state.table.RemovalRows;
+import io.tidemark.stream.state.table.SourcePositions;
+import io.tidemark.stream.state.table.StreamHalt;
+import io.tidemark.stream.state.table.StreamTables;
+import io.tidemark.stream.state.table.Totals;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +70,7 @@ final class ReplicatedStream {
     private final StreamContent content;
     private final Proposers proposers;
     private Configure configured;
-    private @Nullable Stop stop;
+    private @Nullable StreamHalt stop;
 
     private ReplicatedStream(int stream, int maxRemoved, Configure configured, Totals totals) {
         this.stream = stream;
@@ -67,7 +91,7 @@ final class ReplicatedStream {
         ReplicatedStream opened = new ReplicatedStream(stream, maxRemoved, configured, Totals.read(reads, stream));
         opened.proposers.open(reads);
         opened.content.consumers.open(reads);
-        opened.stop = Stop.read(reads, stream);
+        opened.stop = StreamHalt.read(reads, stream);
         opened.content.isRemoving = RemovalRows.isLeft(reads, stream);
         opened.content.open(reads);
         return opened;
@@ -86,9 +110,9 @@ final class ReplicatedStream {
         return created;
     }
 
-    /** None of an entry's commands can be applied: no other one is from here on, see {@link Stop}. */
-    void stop(Position position, long metaRevision, RuntimeException cause, Rules rules, WriteBatch batch) {
-        Stop made = Stop.at(position, Math.max(metaRevision, content.totals.metaRevision), cause, rules);
+    /** None of an entry's commands can be applied: no other one is from here on, see {@link StreamHalt}. */
+    void stop(Position position, long metaRevision, RuntimeException cause, ApplyVersion rules, WriteBatch batch) {
+        StreamHalt made = StreamHalt.at(position, Math.max(metaRevision, content.totals.metaRevision), cause, rules);
         made.write(batch, stream);
         stop = made;
     }
@@ -108,15 +132,16 @@ final class ReplicatedStream {
         StreamCommand command = entry.command();
         content.rules = entry.rules();
         content.zones = new EntryZones(entry.zones(), entry.rules());
-        content.subjectsToSearch = content.follows(Rules.FORMAT_7) ? Judge.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
-        Stop stopped = stop;
+        content.subjectsToSearch =
+                content.follows(ApplyVersion.FORMAT_7) ? PublishValidator.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
+        StreamHalt stopped = stop;
         if (stopped != null
                 && !stopped.isEndedBy(command)
-                && !(content.follows(Rules.FORMAT_7) && stopped.isOfAMendedDefect(content.config))) {
+                && !(content.follows(ApplyVersion.FORMAT_7) && stopped.isOfAFixedDefect(content.config))) {
             return refuse(position, command, stopped.rejected(), batch);
         }
         if (stopped != null) {
-            Stop.delete(batch, stream);
+            StreamHalt.delete(batch, stream);
             stop = null;
         }
         StreamReply reply = switch (command.kind()) {
@@ -136,7 +161,7 @@ final class ReplicatedStream {
             case LEAVE, DROP ->
                 throw new IllegalArgumentException(command.kind() + " is the group's, not the stream's");
         };
-        if (Tidying.isNeeded(content) || content.totals.mayOverlap()) {
+        if (BlockCompaction.isNeeded(content) || content.totals.mayOverlap()) {
             effects.add(new StreamEffect.FreeNeeded(stream));
         }
         return reply;
@@ -146,7 +171,7 @@ final class ReplicatedStream {
         if (!(command instanceof Frame frame)) {
             return new StreamReply.Refused(reason);
         }
-        StreamReply known = proposers.judge(position, frame, batch);
+        StreamReply known = proposers.validate(position, frame, batch);
         if (known != null) {
             return known;
         }
@@ -156,7 +181,7 @@ final class ReplicatedStream {
     }
 
     private StreamReply frame(Position position, Frame frame, WriteBatch batch, List<StreamEffect> effects) {
-        StreamReply known = proposers.judge(position, frame, batch);
+        StreamReply known = proposers.validate(position, frame, batch);
         if (known != null) {
             return known;
         }
@@ -182,7 +207,7 @@ final class ReplicatedStream {
             FrameOutcome outcome =
                     content.consumers.reset(position, reset, batch, new StreamReader(batch, stream), effects);
             if (reset.freesSkipped()) {
-                new Unfinished(content, position, batch, effects).dropUnneeded();
+                new IncrementalRemoval(content, position, batch, effects).dropUnneeded();
             }
             return outcome;
         }
@@ -209,8 +234,8 @@ final class ReplicatedStream {
 
     /** The sequence that a copied message had in its origin. */
     private static long sequenceThere(MessageBlock messages, int index) {
-        String mark = HeaderBlock.value(messages.walkTo(index).headers(), OriginMark.HEADER);
-        return OriginMark.parse(String.valueOf(mark)).orElseThrow().sequence();
+        String mark = HeaderBlock.value(messages.walkTo(index).headers(), SourceHeader.HEADER);
+        return SourceHeader.parse(String.valueOf(mark)).orElseThrow().sequence();
     }
 
     private static StreamReply reply(@Nullable Exceptional refused) {
@@ -267,7 +292,7 @@ final class ReplicatedStream {
         if (content.config.permissions().denyPurge()) {
             return new FrameOutcome.Declined(JetStreamApiError.PURGE_FAILED.with("stream purge not permitted"));
         }
-        return new Unfinished(content, position, batch, effects).purge(purge, Cause.PURGE, content.maxRemoved);
+        return new IncrementalRemoval(content, position, batch, effects).purge(purge, Cause.PURGE, content.maxRemoved);
     }
 
     private FrameOutcome delete(
@@ -304,17 +329,17 @@ final class ReplicatedStream {
 
     private StreamReply recordProgress(
             Position position, RecordProgress command, WriteBatch batch, List<StreamEffect> effects) {
-        ProgressJudge judge = new ProgressJudge(content, position, batch, effects);
-        StreamReply reply = judge.record(command);
-        List<Long> settled = judge.settled();
+        ProgressValidator validate = new ProgressValidator(content, position, batch, effects);
+        StreamReply reply = validate.record(command);
+        List<Long> settled = validate.settled();
         if (content.config.retention() == Retention.INTEREST && settled.size() > content.maxRemoved) {
-            new Unfinished(content, position, batch, effects)
-                    .dropUnneeded(Collections.min(settled), judge.settledEnd());
+            new IncrementalRemoval(content, position, batch, effects)
+                    .dropUnneeded(Collections.min(settled), validate.settledEnd());
         } else if (content.config.retention() != Retention.LIMITS && !settled.isEmpty()) {
             Removal removal = new Removal(content, position, batch, effects);
             // A work queue's message has one consumer, unless streams copy it.
             boolean isShared = content.config.retention() == Retention.INTEREST
-                    || content.follows(Rules.FORMAT_6) && content.consumers.hasSourcing();
+                    || content.follows(ApplyVersion.FORMAT_6) && content.consumers.hasSourcing();
             for (long sequence : settled) {
                 if (!isShared || isSettled(sequence, batch)) {
                     removal.mark(sequence);
@@ -362,7 +387,7 @@ final class ReplicatedStream {
         batch.put(
                 StreamTables.STATE,
                 StreamTables.stateKey(stream, StreamTables.CONFIGURE_ROW),
-                new StreamEntry(stream, command, Rules.UP_TO_FORMAT_5).encode());
+                new StreamEntry(stream, command, ApplyVersion.UP_TO_FORMAT_5).encode());
         effects.add(new StreamEffect.Configured(stream));
     }
 
@@ -371,12 +396,12 @@ final class ReplicatedStream {
         long perSubject = content.config.limits().maxMessagesPerSubject();
         long perSubjectBefore = before.limits().maxMessagesPerSubject();
         if (perSubject > 0 && (perSubjectBefore <= 0 || perSubject < perSubjectBefore)) {
-            new Unfinished(content, position, batch, effects).limitSubjects();
+            new IncrementalRemoval(content, position, batch, effects).limitSubjects();
         }
-        new Cut(content, position, batch, effects).beyondLimits();
+        new PrefixTruncation(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, content.maxRemoved);
         if (content.config.retention() != before.retention()) {
-            new Unfinished(content, position, batch, effects).dropUnneeded();
+            new IncrementalRemoval(content, position, batch, effects).dropUnneeded();
         }
     }
 
@@ -392,14 +417,14 @@ final class ReplicatedStream {
                 present != null && !present.config().filterSubjects().equals(subjects);
         long neededFrom = isFreeing ? content.consumers.neededFrom(command.consumerId()) : Long.MAX_VALUE;
         StreamReply reply = content.consumers.put(position, command, batch, new StreamReader(batch, stream), effects);
-        new Unfinished(content, position, batch, effects).dropUnneededFrom(neededFrom);
+        new IncrementalRemoval(content, position, batch, effects).dropUnneededFrom(neededFrom);
         return reply;
     }
 
     private StreamReply resetConsumer(
             Position position, ResetConsumer command, WriteBatch batch, List<StreamEffect> effects) {
         StreamReply reply = content.consumers.reset(position, command, batch, effects);
-        new Unfinished(content, position, batch, effects).dropUnneeded();
+        new IncrementalRemoval(content, position, batch, effects).dropUnneeded();
         return reply;
     }
 
@@ -411,7 +436,7 @@ final class ReplicatedStream {
         seen(command.metaRevision(), batch);
         long neededFrom = content.consumers.neededFrom(command.consumerId());
         StreamReply reply = content.consumers.remove(command, batch, effects);
-        new Unfinished(content, position, batch, effects).dropUnneededFrom(neededFrom);
+        new IncrementalRemoval(content, position, batch, effects).dropUnneededFrom(neededFrom);
         return reply;
     }
 
@@ -452,9 +477,9 @@ final class ReplicatedStream {
 
     private StreamReply free(Position position, Free command, WriteBatch batch, List<StreamEffect> effects) {
         int limit = Math.min(command.limit(), content.maxRemoved);
-        if (content.totals.mayOverlap() && content.follows(Rules.FORMAT_6)) {
+        if (content.totals.mayOverlap() && content.follows(ApplyVersion.FORMAT_6)) {
             content.totals.alignUpgrade();
-            new Overlaps(content, position, batch).proceed(limit);
+            new BlockOverlapRepair(content, position, batch).proceed(limit);
             new IndexSweep(content, batch, effects).beginRepair();
             return new StreamReply.Done();
         }
@@ -462,14 +487,14 @@ final class ReplicatedStream {
         if (expireAtNanos > 0) {
             expire(position, expireAtNanos, limit, batch, effects);
         }
-        new Unfinished(content, position, batch, effects).proceed(limit);
+        new IncrementalRemoval(content, position, batch, effects).proceed(limit);
         new DueWork(content, position, batch, effects)
-                .run(limit, content.follows(Rules.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
-        new Cut(content, position, batch, effects).beyondLimits();
+                .run(limit, content.follows(ApplyVersion.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
+        new PrefixTruncation(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, limit);
         new IndexSweep(content, batch, effects).proceed(limit);
         if (!content.isRemoving) {
-            new Tidying(content, position, batch).proceed(limit);
+            new BlockCompaction(content, position, batch).proceed(limit);
         }
         content.dedup.expire(batch, position.timeNanos(), content.config.duplicateWindowNanos(), FREED_DEDUP_ROWS);
         proposers.close(position, batch);

@@ -1,8 +1,8 @@
 package io.tidemark.stream.state;
 
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
+import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
@@ -19,6 +19,8 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.state.table.GroupRows;
+import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,8 +75,8 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
     }
 
     @Override
-    public Map<Integer, Holding> holdings(Reads content) {
-        return Holdings.of(content);
+    public Map<Integer, ReplicaExtent> holdings(Reads content) {
+        return ReplicaExtents.of(content);
     }
 
     /** Stops the streams whose commands can't be applied, on all replicas alike; the others' are applied. */
@@ -141,7 +143,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             return drop(number, drop, batch);
         }
         ReplicatedStream stream = streams.find(number, batch);
-        if (stream == null && Departure.isDone(batch, number)) {
+        if (stream == null && GroupSplit.isDone(batch, number)) {
             return command instanceof Leave ? new StreamReply.Done() : new StreamReply.Left();
         }
         if (command instanceof Leave) { // also one that was never configured here: its own group does that
@@ -169,7 +171,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
     }
 
     private StreamReply leave(Position position, int number, WriteBatch batch, List<StreamEffect> effects) {
-        Departure.note(batch, number, position.timeNanos());
+        GroupSplit.note(batch, number, position.timeNanos());
         streams.remove(number);
 
         effects.add(new StreamEffect.Left(number));

@@ -10,25 +10,25 @@ final class RulesTest {
     void anEntryNamesTheRulesOfTheClustersLevel() {
         FeatureLevels build = new FeatureLevels(5, 6);
 
-        assertThat(rules(build.inUse(5))).isEqualTo(Rules.UP_TO_FORMAT_5);
-        assertThat(rules(build.inUse(6))).isEqualTo(Rules.FORMAT_6);
+        assertThat(rules(build.inUse(5))).isEqualTo(ApplyVersion.UP_TO_FORMAT_5);
+        assertThat(rules(build.inUse(6))).isEqualTo(ApplyVersion.FORMAT_6);
     }
 
     @Test
     void theRulesOfFormat7WaitForTheClustersLevel() {
-        assertThat(rules(FeatureLevels.BUILD.inUse(0))).isEqualTo(Rules.FORMAT_6);
-        assertThat(rules(FeatureLevels.BUILD.inUse(6))).isEqualTo(Rules.FORMAT_6);
-        assertThat(rules(FeatureLevels.BUILD.inUse(7))).isEqualTo(Rules.FORMAT_7);
+        assertThat(rules(FeatureLevels.BUILD.inUse(0))).isEqualTo(ApplyVersion.FORMAT_6);
+        assertThat(rules(FeatureLevels.BUILD.inUse(6))).isEqualTo(ApplyVersion.FORMAT_6);
+        assertThat(rules(FeatureLevels.BUILD.inUse(7))).isEqualTo(ApplyVersion.FORMAT_7);
     }
 
     @Test
     void repairsDoNotWaitForTheLevelOfAClusterThatWasUpgradedAtOnce() {
         for (int stored = 0; stored <= 5; stored++) {
-            assertThat(rules(FeatureLevels.BUILD.inUse(stored))).isGreaterThanOrEqualTo(Rules.FORMAT_6);
+            assertThat(rules(FeatureLevels.BUILD.inUse(stored))).isGreaterThanOrEqualTo(ApplyVersion.FORMAT_6);
         }
     }
 
-    private static Rules rules(int level) {
+    private static ApplyVersion rules(int level) {
         StreamEntry entry = new StreamEntry(7, new StreamCommand.Free(10));
         return StreamCodec.decodeEntry(entry.atLevel(level).encode()).rules();
     }

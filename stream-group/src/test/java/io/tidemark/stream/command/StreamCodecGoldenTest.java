@@ -18,10 +18,10 @@ import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.SampleConfigs;
-import io.tidemark.stream.model.StoredMessage;
 import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.StoredMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,8 +163,8 @@ final class StreamCodecGoldenTest {
     private static final List<StreamResponse> RESPONSES = List.of(
             new StreamResponse.Replied(new StreamReply.FrameGap(2)),
             new StreamResponse.Accepted(),
-            new StreamResponse.Lendable(),
-            new StreamResponse.Lent(-3, "ACC", "S", SampleConfigs.CONSUMER, 1, 2, 3, 4, 5),
+            new StreamResponse.Leasable(),
+            new StreamResponse.Leased(-3, "ACC", "S", SampleConfigs.CONSUMER, 1, 2, 3, 4, 5),
             new StreamResponse.Refused(JetStreamApiError.SEALED.rejected()),
             new StreamResponse.NotNow(UnavailableException.Reason.NOT_LEADER, "why", PEER),
             new StreamResponse.NotNow(UnavailableException.Reason.DISK_FULL, "", null),
@@ -205,7 +205,7 @@ final class StreamCodecGoldenTest {
     @Test
     void everyValueKeepsItsBytes() throws IOException {
         List<String> lines = new ArrayList<>();
-        COMMANDS.forEach(command -> lines.add(hex(new StreamEntry(7, command, Rules.UP_TO_FORMAT_5).encode())));
+        COMMANDS.forEach(command -> lines.add(hex(new StreamEntry(7, command, ApplyVersion.UP_TO_FORMAT_5).encode())));
         REPLIES.forEach(reply -> lines.add(hex(StreamCodec.encode(reply))));
         REQUESTS.forEach(request -> lines.add(hex(request.encode())));
         RESPONSES.forEach(response -> lines.add(hex(StreamCodec.encode(response))));
@@ -270,7 +270,7 @@ final class StreamCodecGoldenTest {
 
     @Test
     void anEntryNamesItsRules() {
-        assertThat(hex(new StreamEntry(7, new StreamCommand.Free(10), Rules.FORMAT_6).encode()))
+        assertThat(hex(new StreamEntry(7, new StreamCommand.Free(10), ApplyVersion.FORMAT_6).encode()))
                 .isEqualTo("3a02080aa00607a80601");
     }
 }

@@ -8,8 +8,8 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamRequest.FlowControl;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static io.tidemark.stream.leader.LeaderHarness.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
-import io.tidemark.stream.model.ConsumerConfig.Start;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.Start;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,8 @@
 package io.tidemark.stream.leader;
 
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.leader.context.AdvisorySink;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 

@@ -24,16 +24,20 @@ import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.WantedConsumer;
-import io.tidemark.stream.model.WantedConsumers;
-import io.tidemark.stream.state.ConsumerReader;
+import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.leader.desired.DesiredStream;
+import io.tidemark.stream.leader.sourcing.SourceReader;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.state.Proposals;
-import io.tidemark.stream.state.StreamReader;
 import io.tidemark.stream.state.StreamStateMachine;
-import io.tidemark.stream.state.StreamTables;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,30 +49,30 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One stream in a group of one, its leader, and a clock that stands until it is moved. */
-final class LeaderHarness {
-    static final int STREAM = 7;
-    static final long SECOND = 1_000_000_000L;
-    static final long EPOCH = 1_700_000_000L * SECOND;
+public final class LeaderHarness {
+    public static final int STREAM = 7;
+    public static final long SECOND = 1_000_000_000L;
+    public static final long EPOCH = 1_700_000_000L * SECOND;
     private static final int MAX_ROUNDS = 10_000;
     private static final PullSpec ONE = new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "");
 
-    final RecordingOutbox outbox = new RecordingOutbox();
-    final List<String> advisories = new ArrayList<>();
+    public final RecordingOutbox outbox = new RecordingOutbox();
+    public final List<String> advisories = new ArrayList<>();
     final List<String> inactive = new ArrayList<>();
-    final BlockCache blocks = new BlockCache(1 << 20);
-    LocalGroup<StreamEntry, StreamReply, StreamEffect> group;
-    long nowNanos = 1000 * SECOND;
+    public final BlockCache blocks = new BlockCache(1 << 20);
+    public LocalGroup<StreamEntry, StreamReply, StreamEffect> group;
+    public long nowNanos = 1000 * SECOND;
     /** How often the leader has looked into the store. */
-    int views;
+    public int views;
 
     /** How far the wall clock is off. */
     long clockOffsetNanos;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private WantedConsumers consumers = WantedConsumers.NONE;
+    private DesiredConsumers consumers = DesiredConsumers.NONE;
     private final MemoryStore store = new MemoryStore();
     private StreamConfig config;
-    private OriginReader origins = OriginReader.NONE;
+    private SourceReader origins = SourceReader.NONE;
     /** Where dead letters go. */
     OtherStreams others =
             (account, name, command, then) -> then.accept(null, new IllegalStateException("no other streams"));
@@ -78,7 +82,7 @@ final class LeaderHarness {
     private long givenUpAt;
     private long frame;
 
-    LeaderHarness(StreamConfig config) {
+    public LeaderHarness(StreamConfig config) {
         this.config = config;
         group = startGroup();
         want();
@@ -104,7 +108,7 @@ final class LeaderHarness {
     }
 
     /** Stops the stream: the subjects' index is lost, and a delete finds that out. */
-    void failAnEntry() {
+    public void failAnEntry() {
         publish("s.a");
         GroupStore content = store.open(group.id().toString());
         WriteBatch batch = content.batch();
@@ -115,7 +119,7 @@ final class LeaderHarness {
         settle();
     }
 
-    void configure(StreamConfig newConfig) {
+    public void configure(StreamConfig newConfig) {
         config = newConfig;
         want();
         settle();
@@ -129,7 +133,7 @@ final class LeaderHarness {
     }
 
     /** Runs what waits, and applies one entry: what follows from it waits in the log. */
-    void applyOne() {
+    public void applyOne() {
         run();
         group.applyNext();
         run();
@@ -143,18 +147,18 @@ final class LeaderHarness {
 
     /** As {@link #consumer}, without the log. */
     void wantConsumer(ConsumerConfig consumer) {
-        consumers = consumers.with(new WantedConsumer(consumer.name(), consumer, EPOCH, revision + 1));
+        consumers = consumers.with(new DesiredConsumer(consumer.name(), consumer, EPOCH, revision + 1));
         want();
     }
 
     /** Makes or changes a consumer; its id is its name. */
-    LeaderHarness consumer(ConsumerConfig consumer) {
+    public LeaderHarness consumer(ConsumerConfig consumer) {
         wantConsumer(consumer);
         settle();
         return this;
     }
 
-    void removeConsumer(String name) {
+    public void removeConsumer(String name) {
         wantNoConsumer(name);
         settle();
     }
@@ -165,7 +169,7 @@ final class LeaderHarness {
         removeConsumer(consumer.name());
     }
 
-    int storedConsumers() {
+    public int storedConsumers() {
         try (View view = group.localView()) {
             return new ConsumerReader(view, STREAM).count();
         }
@@ -188,11 +192,11 @@ final class LeaderHarness {
 
     private void want() {
         revision++;
-        WantedStream wanted = new WantedStream("stream-id", "ACC", config, EPOCH, consumers, givenUpAt, revision);
-        tasks.add(() -> leader().wanted(wanted));
+        DesiredStream desired = new DesiredStream("stream-id", "ACC", config, EPOCH, consumers, givenUpAt, revision);
+        tasks.add(() -> leader().desired(desired));
     }
 
-    StreamLeader leader() {
+    public StreamLeader leader() {
         if (leader == null) {
             throw new IllegalStateException("nobody leads");
         }
@@ -200,13 +204,13 @@ final class LeaderHarness {
     }
 
     /** Publishes a message on each subject; its payload is the subject. */
-    void publish(String... subjects) {
+    public void publish(String... subjects) {
         append(subjects);
         settle();
     }
 
     /** As {@link #publish}; the messages wait in the log. */
-    void append(String... subjects) {
+    public void append(String... subjects) {
         MessageBlock.Builder block = new MessageBlock.Builder(256);
         for (String subject : subjects) {
             block.add(Bytes.utf8(subject), Bytes.EMPTY, Bytes.utf8(subject));
@@ -215,7 +219,7 @@ final class LeaderHarness {
     }
 
     /** The outcome comes once the log is applied. */
-    CompletableFuture<FrameOutcome> operate(FrameOperation operation) {
+    public CompletableFuture<FrameOutcome> operate(FrameOperation operation) {
         frame++;
         return propose(new StreamCommand.Frame(new ProposerId(1, 1, 1), frame, 1024, Long.MAX_VALUE, operation))
                 .thenApply(reply -> ((StreamReply.FrameApplied) reply).outcome());
@@ -225,16 +229,16 @@ final class LeaderHarness {
         return group.propose(Proposals.entry(STREAM, command, () -> EPOCH + nowNanos + clockOffsetNanos));
     }
 
-    void pull(String consumer, String reply, PullSpec spec) {
+    public void pull(String consumer, String reply, PullSpec spec) {
         tasks.add(() -> leader().pull(consumer, reply, spec, nowNanos));
         run();
     }
 
-    void pull(String consumer, String reply, int batch) {
+    public void pull(String consumer, String reply, int batch) {
         pull(consumer, reply, pullOf(batch));
     }
 
-    static PullSpec pullOf(int batch) {
+    public static PullSpec pullOf(int batch) {
         return new PullSpec(batch, 0, false, 0, 0, StreamRequest.Claim.NONE, "");
     }
 
@@ -242,7 +246,7 @@ final class LeaderHarness {
         return new PullSpec(batch, expiresNanos, noWait, 0, 0, StreamRequest.Claim.NONE, "");
     }
 
-    void ack(String consumer, AckKind kind, long sequence) {
+    public void ack(String consumer, AckKind kind, long sequence) {
         ack(consumer, kind, sequence, -1, "");
     }
 
@@ -265,13 +269,13 @@ final class LeaderHarness {
     }
 
     /** The answer to a flow control request. */
-    void answer(String consumer, String reply, long lastStream, long lastConsumer) {
+    public void answer(String consumer, String reply, long lastStream, long lastConsumer) {
         tell(it -> it.flowControl(
                 new StreamRequest.FlowControl(STREAM, consumer, reply, lastStream, lastConsumer), nowNanos));
     }
 
     /** Acks as they come from one read of a socket. */
-    void acks(String consumer, long first, long last) {
+    public void acks(String consumer, long first, long last) {
         List<Ack> acks = new ArrayList<>();
         for (long sequence = first; sequence <= last; sequence++) {
             acks.add(ackOf(AckKind.ACK, sequence, -1, ""));
@@ -285,7 +289,7 @@ final class LeaderHarness {
     }
 
     /** Runs what waits, without the log. */
-    void run() {
+    public void run() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Runnable task = tasks.poll();
             if (task != null) {
@@ -303,7 +307,7 @@ final class LeaderHarness {
     }
 
     /** Runs until nothing waits, the log included. */
-    void settle() {
+    public void settle() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             run();
             if (!group.applyNext()) {
@@ -314,7 +318,7 @@ final class LeaderHarness {
     }
 
     /** Lets time pass, timers firing on their way. */
-    void pass(long nanos) {
+    public void pass(long nanos) {
         long end = nowNanos + nanos;
         settle();
         while (leader != null && leader.nextDeadlineNanos() <= end) {
@@ -325,18 +329,18 @@ final class LeaderHarness {
         settle();
     }
 
-    void tell(Consumer<StreamLeader> what) {
+    public void tell(Consumer<StreamLeader> what) {
         tasks.add(() -> what.accept(leader()));
         settle();
     }
 
     /** Another leader is to follow. */
     void retire() {
-        tell(retiring -> retiring.retire(Retirement.SHUTDOWN, nowNanos, () -> {}));
+        tell(retiring -> retiring.retire(StepDownReason.SHUTDOWN, nowNanos, () -> {}));
     }
 
     /** Another term begins; the new leader knows only what is replicated. */
-    void changeLeader() {
+    public void changeLeader() {
         changeLeader(() -> {});
     }
 
@@ -350,17 +354,17 @@ final class LeaderHarness {
     }
 
     /** What was sent since the last call, one per line. */
-    List<String> taken() {
+    public List<String> taken() {
         return outbox.take().stream().map(RecordingOutbox.Sent::toString).collect(Collectors.toList());
     }
 
-    ConsumerStatus status(String consumer) {
+    public ConsumerStatus status(String consumer) {
         try (View view = group.localView()) {
             return leader().describe(view, List.of(consumer)).get(0);
         }
     }
 
-    List<Long> stored() {
+    public List<Long> stored() {
         List<Long> stored = new ArrayList<>();
         try (View view = group.localView()) {
             StreamReader reader = new StreamReader(view, STREAM);
@@ -406,9 +410,9 @@ final class LeaderHarness {
     }
 
     /** Answers on the leader's thread, a moment later. */
-    void reads(OriginReader reader) {
+    public void reads(SourceReader reader) {
         origins = (account, copy, source) -> {
-            OriginReader.Origin origin = reader.open(account, copy, source);
+            SourceReader.Origin origin = reader.open(account, copy, source);
             return (selector, then) -> tasks.add(() -> origin.read(selector, then));
         };
         changeLeader();

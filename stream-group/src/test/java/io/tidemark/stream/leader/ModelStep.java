@@ -4,9 +4,9 @@ import static io.tidemark.stream.leader.LeaderHarness.SECOND;
 
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.leader.ReferenceStream.Draft;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

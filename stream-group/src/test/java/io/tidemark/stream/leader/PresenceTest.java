@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.Test;
 
 /** Clients that are away for a moment, and those that don't come back. */

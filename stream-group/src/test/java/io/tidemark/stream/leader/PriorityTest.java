@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.Claim;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
-import io.tidemark.stream.model.ConsumerConfig.Priority;
-import io.tidemark.stream.model.ConsumerConfig.PriorityPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.Priority;
+import io.tidemark.stream.model.config.ConsumerConfig.PriorityPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

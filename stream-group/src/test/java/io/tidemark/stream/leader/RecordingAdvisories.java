@@ -1,9 +1,10 @@
 package io.tidemark.stream.leader;
 
+import io.tidemark.stream.leader.context.AdvisorySink;
 import java.util.List;
 
 /** Advisories as lines. */
-record RecordingAdvisories(List<String> lines) implements AdvisorySink {
+public record RecordingAdvisories(List<String> lines) implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {
         lines.add("max_deliver " + streamSequence + " x" + deliveries);

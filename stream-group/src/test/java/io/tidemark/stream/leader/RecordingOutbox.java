@@ -1,8 +1,8 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.Outbox;
-import io.tidemark.stream.model.MessageRun;
+import io.tidemark.stream.model.message.MessageRun;
+import io.tidemark.stream.port.Outbox;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,22 +10,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An outbox that remembers what was sent. Everybody listens, but to subjects that were silenced. */
-final class RecordingOutbox implements Outbox {
+public final class RecordingOutbox implements Outbox {
     final List<Sent> sent = new ArrayList<>();
     final Set<String> silent = new HashSet<>();
     final Set<String> full = new HashSet<>();
 
     /** Subjects that have a listener on another node. */
-    final Set<String> away = new HashSet<>();
+    public final Set<String> away = new HashSet<>();
 
     /** Whether messages are taken in runs, and how many were. */
-    boolean takesRuns = true;
+    public boolean takesRuns = true;
 
-    int inRuns;
+    public int inRuns;
 
     /** A message on its way to a client. */
-    record Sent(String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
-        boolean isStatus() {
+    public record Sent(
+            String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
+        public boolean isStatus() {
             return headers.startsWith("NATS/1.0 ");
         }
 
@@ -35,11 +36,11 @@ final class RecordingOutbox implements Outbox {
         }
 
         /** A token of the ack subject, counted from 0. */
-        String token(int index) {
+        public String token(int index) {
             return reply.split("\\.")[index];
         }
 
-        long streamSequence() {
+        public long streamSequence() {
             return Long.parseLong(token(5));
         }
 
@@ -53,7 +54,7 @@ final class RecordingOutbox implements Outbox {
     }
 
     /** What was sent since the last call. */
-    List<Sent> take() {
+    public List<Sent> take() {
         List<Sent> taken = List.copyOf(sent);
         sent.clear();
         return taken;

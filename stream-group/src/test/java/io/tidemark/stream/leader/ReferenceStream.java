@@ -1,13 +1,13 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.HeaderBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Discard;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamConfig.StreamLimits;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.subject.SubjectFilter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.tidemark.stream.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamFeatures;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamFeatures;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 

@@ -6,8 +6,8 @@ import static io.tidemark.stream.leader.TestConfigs.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.Test;
 
 /** What acks, naks and their absence do to a delivered message. */

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
-import io.tidemark.stream.model.ConsumerConfig.Start;
-import io.tidemark.stream.model.StreamConfig.Discard;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.Start;
+import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

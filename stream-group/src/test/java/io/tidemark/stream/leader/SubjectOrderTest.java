@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.model.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,37 +1,37 @@
 package io.tidemark.stream.leader;
 
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.ConsumerConfig.DeliverPolicy;
-import io.tidemark.stream.model.ConsumerConfig.FilterForm;
-import io.tidemark.stream.model.ConsumerConfig.NamedBy;
-import io.tidemark.stream.model.ConsumerConfig.Priority;
-import io.tidemark.stream.model.ConsumerConfig.PullLimits;
-import io.tidemark.stream.model.ConsumerConfig.Push;
-import io.tidemark.stream.model.ConsumerConfig.ReplayPolicy;
-import io.tidemark.stream.model.ConsumerConfig.Start;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Compression;
-import io.tidemark.stream.model.StreamConfig.ConsumerLimits;
-import io.tidemark.stream.model.StreamConfig.Discard;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.model.StreamConfig.StreamLimits;
-import io.tidemark.stream.model.StreamConfig.StreamPermissions;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.FilterForm;
+import io.tidemark.stream.model.config.ConsumerConfig.NamedBy;
+import io.tidemark.stream.model.config.ConsumerConfig.Priority;
+import io.tidemark.stream.model.config.ConsumerConfig.PullLimits;
+import io.tidemark.stream.model.config.ConsumerConfig.Push;
+import io.tidemark.stream.model.config.ConsumerConfig.ReplayPolicy;
+import io.tidemark.stream.model.config.ConsumerConfig.Start;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Compression;
+import io.tidemark.stream.model.config.StreamConfig.ConsumerLimits;
+import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.config.StreamConfig.StreamPermissions;
 import java.util.List;
 import java.util.Map;
 
 /** Configs for tests: a stream of everything, and consumers that are said in a few words. */
-final class TestConfigs {
+public final class TestConfigs {
     private static final long SECOND = 1_000_000_000L;
 
     private TestConfigs() {}
 
-    static StreamConfig stream(Retention retention) {
+    public static StreamConfig stream(Retention retention) {
         return stream(retention, new StreamLimits(-1, -1, -1, 0, -1, -1, Discard.OLD, false));
     }
 
-    static StreamConfig stream(Retention retention, StreamLimits limits) {
+    public static StreamConfig stream(Retention retention, StreamLimits limits) {
         return stream(retention, limits, 0);
     }
 
@@ -53,11 +53,11 @@ final class TestConfigs {
                 Map.of());
     }
 
-    static Draft pull(String name) {
+    public static Draft pull(String name) {
         return new Draft(name);
     }
 
-    static Draft push(String name, String subject) {
+    public static Draft push(String name, String subject) {
         Draft draft = new Draft(name);
         draft.push = new Push(subject, "", 0, false);
         draft.maxWaiting = 0;
@@ -65,7 +65,7 @@ final class TestConfigs {
     }
 
     /** A consumer being described. */
-    static final class Draft {
+    public static final class Draft {
         private final String name;
         private AckPolicy ackPolicy = AckPolicy.EXPLICIT;
         private Start start = new Start(DeliverPolicy.ALL, 0, 0);
@@ -89,13 +89,13 @@ final class TestConfigs {
             this.name = name;
         }
 
-        Draft acks(AckPolicy policy) {
+        public Draft acks(AckPolicy policy) {
             ackPolicy = policy;
             return this;
         }
 
         /** As clients make it for reading in order. */
-        Draft ordered() {
+        public Draft ordered() {
             isOrdered = true;
             return acks(AckPolicy.NONE);
         }
@@ -105,7 +105,7 @@ final class TestConfigs {
             return this;
         }
 
-        Draft filter(String... subjects) {
+        public Draft filter(String... subjects) {
             filters = List.of(subjects);
             return this;
         }
@@ -115,7 +115,7 @@ final class TestConfigs {
             return this;
         }
 
-        Draft maxDeliver(int deliveries) {
+        public Draft maxDeliver(int deliveries) {
             maxDeliver = deliveries;
             return this;
         }
@@ -125,7 +125,7 @@ final class TestConfigs {
             return this;
         }
 
-        Draft maxAckPending(int messages) {
+        public Draft maxAckPending(int messages) {
             maxAckPending = messages;
             return this;
         }
@@ -140,12 +140,12 @@ final class TestConfigs {
             return this;
         }
 
-        Draft headersOnly() {
+        public Draft headersOnly() {
             headersOnly = true;
             return this;
         }
 
-        Draft flowing(long heartbeatNanos) {
+        public Draft flowing(long heartbeatNanos) {
             push = new Push(push.deliverSubject(), push.deliverGroup(), heartbeatNanos, true);
             return this;
         }
@@ -171,7 +171,7 @@ final class TestConfigs {
         }
 
         /** With this in its metadata. */
-        Draft asking(String key, String value) {
+        public Draft asking(String key, String value) {
             metadata = Map.of(key, value);
             return this;
         }
@@ -181,7 +181,7 @@ final class TestConfigs {
             return this;
         }
 
-        ConsumerConfig build() {
+        public ConsumerConfig build() {
             return new ConsumerConfig(
                     name,
                     isOrdered ? NamedBy.NAME : NamedBy.DURABLE,

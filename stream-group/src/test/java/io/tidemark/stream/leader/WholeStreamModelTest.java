@@ -1,12 +1,12 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.leader.ModelRun.Pace;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Discard;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamConfig.StreamLimits;
-import io.tidemark.stream.model.StreamConfig.StreamPermissions;
-import io.tidemark.stream.model.StreamFeatures;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.config.StreamConfig.StreamPermissions;
+import io.tidemark.stream.model.config.StreamFeatures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -2,6 +2,11 @@ package io.tidemark.stream.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfigRequest;
+import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.config.StreamOrigins;
+import io.tidemark.stream.model.config.StreamSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -10,8 +10,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEntry;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
 
 /** How fast appends are applied on one thread: a main, not a test. Prints messages per second. */
 final class AppendBenchmark {

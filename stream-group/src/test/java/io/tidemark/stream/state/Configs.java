@@ -1,25 +1,25 @@
 package io.tidemark.stream.state;
 
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Compression;
-import io.tidemark.stream.model.StreamConfig.ConsumerLimits;
-import io.tidemark.stream.model.StreamConfig.Discard;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.StreamConfig.Storage;
-import io.tidemark.stream.model.StreamConfig.StreamLimits;
-import io.tidemark.stream.model.StreamConfig.StreamPermissions;
-import io.tidemark.stream.model.StreamFeatures;
-import io.tidemark.stream.model.SubjectTransform;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Compression;
+import io.tidemark.stream.model.config.StreamConfig.ConsumerLimits;
+import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.config.StreamConfig.StreamPermissions;
+import io.tidemark.stream.model.config.StreamFeatures;
+import io.tidemark.stream.model.subject.SubjectTransform;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Stream configs by the names that the API gives their fields: {@code max_msgs=3}. */
-final class Configs {
+public final class Configs {
     private Configs() {}
 
-    static StreamConfig parse(List<String> options) {
+    public static StreamConfig parse(List<String> options) {
         StreamConfig config = of(options.isEmpty() ? "S" : options.get(0));
         for (String option : options.subList(Math.min(1, options.size()), options.size())) {
             int at = option.indexOf('=');
@@ -28,11 +28,11 @@ final class Configs {
         return config;
     }
 
-    static StreamConfig of(String name) {
+    public static StreamConfig of(String name) {
         return new Draft(name).build();
     }
 
-    static StreamConfig with(StreamConfig config, String field, String value) {
+    public static StreamConfig with(StreamConfig config, String field, String value) {
         Draft draft = new Draft(config);
         draft.set(field, value);
         return draft.build();
@@ -170,7 +170,7 @@ final class Configs {
         }
     }
 
-    static ConsumerConfig consumer(String name, List<String> filters) {
+    public static ConsumerConfig consumer(String name, List<String> filters) {
         return new ConsumerConfig(
                 name,
                 ConsumerConfig.NamedBy.DURABLE,
@@ -198,11 +198,11 @@ final class Configs {
                 0);
     }
 
-    static ConsumerConfig startingAt(ConsumerConfig c, ConsumerConfig.DeliverPolicy policy) {
+    public static ConsumerConfig startingAt(ConsumerConfig c, ConsumerConfig.DeliverPolicy policy) {
         return changed(c, new ConsumerConfig.Start(policy, 0, 0), c.ackPolicy(), c.maxDeliver());
     }
 
-    static ConsumerConfig withAcks(ConsumerConfig c, ConsumerConfig.AckPolicy policy, int maxDeliver) {
+    public static ConsumerConfig withAcks(ConsumerConfig c, ConsumerConfig.AckPolicy policy, int maxDeliver) {
         return changed(c, c.start(), policy, maxDeliver);
     }
 

@@ -13,11 +13,18 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
-import io.tidemark.stream.model.ConsumerConfig.AckPolicy;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.StreamConfig.Retention;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.consumer.AckPendingCounts;
+import io.tidemark.stream.state.consumer.ConsumerPosition;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
+import io.tidemark.stream.state.consumer.PendingDelivery;
+import io.tidemark.stream.state.read.MessageCursor;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -366,7 +373,7 @@ final class ConsumerLawsTest {
                     .filter(count -> count > 0)
                     .toList();
             assertThat(consumers().unsettled(consumer.id(), consumer.position()))
-                    .isEqualTo(new Unsettled(
+                    .isEqualTo(new AckPendingCounts(
                             counts.size(),
                             counts.stream().filter(count -> count > 1).count()));
         }

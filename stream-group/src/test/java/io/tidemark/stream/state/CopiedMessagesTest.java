@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.model.HeaderBlock;
 import io.tidemark.stream.model.JetStreamApiError;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.OriginMark;
-import io.tidemark.stream.model.StoredMessage;
-import io.tidemark.stream.model.StreamOriginRules;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.SourceHeader;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.read.MessageCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +30,7 @@ final class CopiedMessagesTest {
     private static final String RESTORING = "subjects=" + StreamOriginRules.FILLING_SUBJECTS + "id";
 
     private final StreamHarness stream = new StreamHarness();
-    private Rules rules = Rules.CURRENT;
+    private ApplyVersion rules = ApplyVersion.CURRENT;
     private long index;
     private long taken;
 
@@ -47,7 +48,7 @@ final class CopiedMessagesTest {
 
     @Test
     void anOlderEntryRollsUpAndKeepsItsSubjectAsItDid() {
-        rules = Rules.UP_TO_FORMAT_5;
+        rules = ApplyVersion.UP_TO_FORMAT_5;
         configure("subject_transform=c=>d");
         take("b", "1");
         take("c", "2", "Nats-Rollup: all");
@@ -96,10 +97,10 @@ final class CopiedMessagesTest {
 
     @Test
     void whatAnOlderBuildHasCountedIsNotCountedAgain() {
-        rules = Rules.UP_TO_FORMAT_5;
+        rules = ApplyVersion.UP_TO_FORMAT_5;
         configure("allow_msg_counter=true");
         count("c", 1);
-        rules = Rules.CURRENT;
+        rules = ApplyVersion.CURRENT;
         count("c", 2);
 
         assertThat(stored()).endsWith("2 c " + sum(2));
@@ -163,7 +164,7 @@ final class CopiedMessagesTest {
     private StreamReply take(String subject, String payload, String... headers) {
         taken++;
         String[] marked = Arrays.copyOf(headers, headers.length + 1);
-        marked[headers.length] = OriginMark.HEADER + ": O " + taken + " > > " + subject;
+        marked[headers.length] = SourceHeader.HEADER + ": O " + taken + " > > " + subject;
         return apply(new StreamCommand.Take(
                 "O", taken - 1, block(subject, payload, marked).build(), taken, "", true));
     }

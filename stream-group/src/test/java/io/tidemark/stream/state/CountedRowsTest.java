@@ -3,12 +3,16 @@ package io.tidemark.stream.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.ConsumerProgress;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.consumer.AckPendingCounts;
+import io.tidemark.stream.state.consumer.ConsumerPosition;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,7 +64,7 @@ final class CountedRowsTest {
         ConsumerPosition position = Objects.requireNonNull(reader.outline("c")).position();
         stream.rows.take();
 
-        assertThat(reader.unsettled("c", position)).isEqualTo(new Unsettled(3000, 0));
+        assertThat(reader.unsettled("c", position)).isEqualTo(new AckPendingCounts(3000, 0));
         assertThat(stream.rows.take()).isEqualTo(1);
     }
 
@@ -115,7 +119,7 @@ final class CountedRowsTest {
     @Test
     void putsWriteARowForEachKeyAndLeaveWhatOlderRulesLeave() {
         StreamHarness older = new StreamHarness(50);
-        older.rules = Rules.UP_TO_FORMAT_5;
+        older.rules = ApplyVersion.UP_TO_FORMAT_5;
         for (StreamHarness each : List.of(stream, older)) {
             each.configure("max_msgs_per_subject=1");
             each.publish(120, i -> "a." + i);
@@ -125,7 +129,7 @@ final class CountedRowsTest {
         assertThat(stream.rows.take()).isLessThan(115);
         assertThat(older.rows.take()).isGreaterThan(500);
         // The first append under the current rules sets a flag in the totals.
-        older.rules = Rules.CURRENT;
+        older.rules = ApplyVersion.CURRENT;
         List.of(stream, older).forEach(each -> each.publish(1, i -> "b"));
         assertThat(stream.dump()).isEqualTo(older.dump());
     }

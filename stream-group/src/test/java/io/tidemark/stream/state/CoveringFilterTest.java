@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.SubjectFilter;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.read.StreamReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

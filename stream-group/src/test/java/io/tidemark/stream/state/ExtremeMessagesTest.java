@@ -6,8 +6,9 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.model.HeaderBlock;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.state.append.PublishValidator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +71,7 @@ final class ExtremeMessagesTest {
     @Test
     void anExpectationSearchesOnlySoManySubjects() {
         stream.configure();
-        int last = Judge.MAX_SEARCHED_SUBJECTS + 2;
+        int last = PublishValidator.MAX_SEARCHED_SUBJECTS + 2;
         stream.publish(last - 1, i -> "a.many." + i);
         publish("a.one.1", "", "x");
         String expecting =

@@ -3,13 +3,15 @@ package io.tidemark.stream.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation.Purge;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply.FrameOutcome.Purged;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StoredMessage;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -39,14 +41,14 @@ final class HiddenMessagesTest {
 
     @Test
     void aPurgeKeepsVisibleMessagesOfBlocksThatAwaitRepair() {
-        stream.rules = Rules.UP_TO_FORMAT_5;
+        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure();
         for (int i = 0; i < 3; i++) {
             put("a.stays", "Any: thing", 1);
         }
         stream.apply(new StreamCommand.Free(10));
         stream.publish(100, i -> "a.goes");
-        stream.rules = Rules.CURRENT;
+        stream.rules = ApplyVersion.CURRENT;
         begin("a.goes");
         assertThat(stream.reader().awaitsRepair()).isTrue();
 
@@ -166,21 +168,21 @@ final class HiddenMessagesTest {
 
     @Test
     void aRollUpThatFormat5LeftUnfinishedIsHidden() {
-        stream.rules = Rules.UP_TO_FORMAT_5;
+        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure("allow_rollup_hdrs=true");
         stream.publish(50, i -> "c");
         put("c", "Nats-Rollup: sub", 1);
         stream.reopen();
         assertThat(stream.visible()).containsExactly(51L);
 
-        stream.rules = Rules.CURRENT;
+        stream.rules = ApplyVersion.CURRENT;
         stream.publish(1, i -> "b");
         assertThat(stream.visible()).containsExactly(51L, 52L);
     }
 
     @Test
     void anEntryOfFormat5DecidesAsItsBuildDid() {
-        stream.rules = Rules.UP_TO_FORMAT_5;
+        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure();
         stream.publish(50, i -> "c");
         stream.frame(new Purge("c", 0, 0));

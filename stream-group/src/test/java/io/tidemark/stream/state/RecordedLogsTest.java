@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Logs that an earlier release has applied give the same replies and rows in this build, also if an entry throws: in a rolling
- * upgrade both apply the same entries. The file is never rewritten; a change that fails here needs new {@code Rules}.
+ * upgrade both apply the same entries. The file is never rewritten; a change that fails here needs new {@code ApplyVersion}.
  *
  * <pre>
  * # NAME                                         begins a log

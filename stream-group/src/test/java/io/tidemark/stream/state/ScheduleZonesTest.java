@@ -6,14 +6,14 @@ import static io.tidemark.stream.state.StreamHarness.STREAM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEntry;
-import io.tidemark.stream.model.HeaderBlock;
-import io.tidemark.stream.model.MessageBlock;
 import io.tidemark.stream.model.ZoneOffsets;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ final class ScheduleZonesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FORMAT_6", "FORMAT_7"})
-    void aZoneThatOnlyTheLeaderKnowsIsTaken(Rules rules) {
+    void aZoneThatOnlyTheLeaderKnowsIsTaken(ApplyVersion rules) {
         stream.rules = rules;
 
         stream.apply(publish(atMidnight(ATLANTIS.name())), List.of(ATLANTIS));
@@ -51,7 +51,7 @@ final class ScheduleZonesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FORMAT_6", "FORMAT_7"})
-    void aZoneThatOnlyTheReplicaKnowsIsRefused(Rules rules) {
+    void aZoneThatOnlyTheReplicaKnowsIsRefused(ApplyVersion rules) {
         stream.rules = rules;
 
         assertThat(stream.apply(publish(atMidnight(BERLIN)), List.of(ZoneOffsets.unknown(BERLIN))))
@@ -62,13 +62,13 @@ final class ScheduleZonesTest {
 
     @Test
     void aScheduleOfAnOlderBuildFiresAtBothLevels() {
-        stream.rules = Rules.FORMAT_6;
+        stream.rules = ApplyVersion.FORMAT_6;
         stream.apply(publish(atMidnight(BERLIN)), List.of());
         stream.timeNanos = BERLIN_MIDNIGHT;
         stream.apply(new StreamCommand.Free(10), List.of());
         assertThat(stream.visible()).containsExactly(1L, 2L);
 
-        stream.rules = Rules.FORMAT_7;
+        stream.rules = ApplyVersion.FORMAT_7;
         stream.timeNanos += DAY;
         stream.apply(new StreamCommand.Free(10));
         assertThat(stream.neededZones()).containsExactly(BERLIN);

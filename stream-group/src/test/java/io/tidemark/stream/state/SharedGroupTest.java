@@ -21,7 +21,10 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
-import io.tidemark.stream.model.MessageBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.StreamHalt;
+import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -81,8 +84,8 @@ final class SharedGroupTest {
         assertThat(((StreamReply.FrameApplied) replies.get(0)).outcome()).isInstanceOf(FrameOutcome.Declined.class);
         assertThat(((StreamReply.FrameApplied) replies.get(1)).outcome())
                 .isEqualTo(new FrameOutcome.Appended(2, 1, List.of()));
-        assertThat(Stop.read(store, ONE)).isNotNull();
-        assertThat(Stop.read(store, OTHER)).isNull();
+        assertThat(StreamHalt.read(store, ONE)).isNotNull();
+        assertThat(StreamHalt.read(store, OTHER)).isNull();
     }
 
     @Test
@@ -95,7 +98,7 @@ final class SharedGroupTest {
         assertThat(apply(publish(ONE, "a.1"))).containsExactly(new StreamReply.Left());
 
         try (StagedRange range = memory.stage("own")) {
-            assertThat(Departure.copy(store, ONE, range)).isEqualTo(StreamHarness.START_NANOS + 3);
+            assertThat(GroupSplit.copy(store, ONE, range)).isEqualTo(StreamHarness.START_NANOS + 3);
             range.commit();
         }
 
@@ -110,7 +113,7 @@ final class SharedGroupTest {
         assertThat(apply(new StreamEntry(3, new StreamCommand.Leave()), configure(3, 9)))
                 .containsExactly(new StreamReply.Done(), new StreamReply.Left());
 
-        assertThat(Departure.isDone(store, 3)).isTrue();
+        assertThat(GroupSplit.isDone(store, 3)).isTrue();
     }
 
     @Test

@@ -10,39 +10,43 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.storage.memory.MemoryStore;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
-import io.tidemark.stream.command.Rules;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameApplied;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
-import io.tidemark.stream.model.ConsumerConfig;
-import io.tidemark.stream.model.MessageBlock;
-import io.tidemark.stream.model.StreamConfig;
-import io.tidemark.stream.model.SubjectFilter;
 import io.tidemark.stream.model.ZoneOffsets;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.read.MessageCursor;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.ReadBlocks;
+import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** A stream's state machine on a memory store, one entry per command. */
-final class StreamHarness {
-    static final int STREAM = 7;
-    static final long START_NANOS = 1_700_000_000_000_000_000L;
-    static final long SECOND = 1_000_000_000L;
+public final class StreamHarness {
+    public static final int STREAM = 7;
+    public static final long START_NANOS = 1_700_000_000_000_000_000L;
+    public static final long SECOND = 1_000_000_000L;
 
     private static final List<Table> TABLES = Stream.concat(
                     StreamTables.MESSAGE_TABLES.stream(), Stream.of(StreamTables.CONSUMERS))
             .toList();
 
-    final GroupStore store = new MemoryStore().open("group");
-    final List<StreamEffect> effects = new ArrayList<>();
+    public final GroupStore store = new MemoryStore().open("group");
+    public final List<StreamEffect> effects = new ArrayList<>();
     /** What the last command touched. */
-    final VisitedRows rows = new VisitedRows();
+    public final VisitedRows rows = new VisitedRows();
 
     private final int maxRemoved;
     private StreamStateMachine machine;
@@ -51,21 +55,21 @@ final class StreamHarness {
     private long number;
     private long metaRevision;
     private boolean freeNeeded;
-    long timeNanos = START_NANOS;
-    Rules rules = Rules.CURRENT;
+    public long timeNanos = START_NANOS;
+    public ApplyVersion rules = ApplyVersion.CURRENT;
 
-    StreamHarness() {
+    public StreamHarness() {
         this(10_000);
     }
 
     /** @param maxRemoved how many messages one command removes */
-    StreamHarness(int maxRemoved) {
+    public StreamHarness(int maxRemoved) {
         this.maxRemoved = maxRemoved;
         machine = new StreamStateMachine(maxRemoved);
         machine.open(store);
     }
 
-    StreamReply apply(StreamCommand command) {
+    public StreamReply apply(StreamCommand command) {
         return apply(command, Proposals.entry(STREAM, command, () -> timeNanos).zones());
     }
 
@@ -101,33 +105,33 @@ final class StreamHarness {
         return outcome.reply();
     }
 
-    FrameOutcome frame(FrameOperation operation) {
+    public FrameOutcome frame(FrameOperation operation) {
         StreamCommand.Frame frame = nextFrame(operation);
         return ((FrameApplied) apply(frame)).outcome();
     }
 
-    StreamCommand.Frame nextFrame(FrameOperation operation) {
+    public StreamCommand.Frame nextFrame(FrameOperation operation) {
         return new StreamCommand.Frame(proposer, ++number, 4, timeNanos + 600 * SECOND, operation);
     }
 
-    StreamCommand.Configure nextConfigure(StreamConfig config) {
+    public StreamCommand.Configure nextConfigure(StreamConfig config) {
         return new StreamCommand.Configure("id", config, START_NANOS, ++metaRevision);
     }
 
-    StreamCommand.PutConsumer nextConsumer(ConsumerConfig config) {
+    public StreamCommand.PutConsumer nextConsumer(ConsumerConfig config) {
         return new StreamCommand.PutConsumer(config.name(), config, START_NANOS, ++metaRevision);
     }
 
-    StreamCommand.RemoveConsumer nextRemoval(String consumerId) {
+    public StreamCommand.RemoveConsumer nextRemoval(String consumerId) {
         return new StreamCommand.RemoveConsumer(consumerId, ++metaRevision);
     }
 
-    FrameOutcome.Appended append(MessageBlock block) {
+    public FrameOutcome.Appended append(MessageBlock block) {
         return (FrameOutcome.Appended) frame(new FrameOperation.Append(block));
     }
 
     /** Purges as those who ask do: until nothing is left. Returns how many messages went. */
-    long purge(FrameOperation.Purge purge) {
+    public long purge(FrameOperation.Purge purge) {
         long count = 0;
         for (FrameOperation.Purge next = purge; next != null; ) {
             FrameOutcome.Purged purged = (FrameOutcome.Purged) frame(next);
@@ -138,30 +142,30 @@ final class StreamHarness {
     }
 
     /** Frees what is left, as the stream's leader does. */
-    void free() {
+    public void free() {
         while (freeNeeded) {
             freeNeeded = false;
             apply(new StreamCommand.Free(maxRemoved));
         }
     }
 
-    void reopen() {
+    public void reopen() {
         machine = new StreamStateMachine(maxRemoved);
         machine.open(store);
     }
 
-    StreamReader reader() {
+    public StreamReader reader() {
         return new StreamReader(store, STREAM);
     }
 
     /** The store, for reads that {@link #rows} counts from now on. */
-    Reads counted() {
+    public Reads counted() {
         rows.take();
         return rows.counting(store).batch();
     }
 
     /** Appends one block. */
-    void publish(int count, IntFunction<String> subjectOf) {
+    public void publish(int count, IntFunction<String> subjectOf) {
         MessageBlock.Builder block = new MessageBlock.Builder(64);
         for (int i = 0; i < count; i++) {
             block.add(Bytes.utf8(subjectOf.apply(i)), Bytes.EMPTY, Bytes.utf8("x"));
@@ -169,7 +173,7 @@ final class StreamHarness {
         append(block.build());
     }
 
-    void configure(String... options) {
+    public void configure(String... options) {
         apply(nextConfigure(
                 Configs.parse(Stream.concat(Stream.of("S"), Stream.of(options)).toList())));
     }
@@ -182,7 +186,7 @@ final class StreamHarness {
     }
 
     /** The sequences that a client can read. */
-    List<Long> visible() {
+    public List<Long> visible() {
         List<Long> sequences = new ArrayList<>();
         try (MessageCursor messages =
                 StreamReader.forClients(store, STREAM, ReadBlocks.NONE, true).scan(SubjectFilter.ALL, 1)) {
@@ -194,7 +198,7 @@ final class StreamHarness {
     }
 
     /** All rows of all tables. */
-    String dump() {
+    public String dump() {
         return dump(store);
     }
 

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Counts what a database would touch: a deleted row stays in the way of every walk over it, as in RocksDB before a
  * compaction. One store's.
  */
-final class VisitedRows {
+public final class VisitedRows {
     private final Map<Table, NavigableSet<Bytes>> deleted = new HashMap<>();
     private long count;
     private long bytes;
     private long ranges;
 
     /** Rows read, passed over and written since the last call. */
-    long take() {
+    public long take() {
         long taken = count;
         count = 0;
         bytes = 0;
@@ -37,12 +37,12 @@ final class VisitedRows {
     }
 
     /** How many ranges were deleted as such: each slows down all reads of its table, until that is flushed. */
-    long ranges() {
+    public long ranges() {
         return ranges;
     }
 
     /** The store, with batches that count. */
-    GroupStore counting(GroupStore store) {
+    public GroupStore counting(GroupStore store) {
         return new GroupStore() {
             @Override
             public String owner() {

@@ -1,21 +1,21 @@
 package io.tidemark.raft.ratis.audit;
 
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.PeerId;
-import io.tidemark.raft.RangeTransfer;
+import io.tidemark.raft.ReplicaExtent;
+import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.AuditAnswer;
 import io.tidemark.raft.ratis.proto.AuditAnswers;
 import io.tidemark.raft.ratis.proto.AuditQuestion;
 import io.tidemark.storage.CorruptException;
-import io.tidemark.storage.DaemonThreads;
 import io.tidemark.storage.GroupStore;
-import io.tidemark.storage.MemoryErrors;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.Store;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.View;
+import io.tidemark.storage.runtime.DaemonThreads;
+import io.tidemark.storage.runtime.MemoryErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class Audit implements AutoCloseable {
     private final PeerId self;
     private final Store store;
     private final List<Table> tables;
-    private final Peers peers;
+    private final AuditClient peers;
     private final RowRepair repair;
     private final Evidence evidence;
     private final Map<GroupId, ReplicaAudit> replicas = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ public final class Audit implements AutoCloseable {
     private final BlockingQueue<ReplicaAudit> undigested = new LinkedBlockingQueue<>();
     private final Semaphore urgentScrubs = new Semaphore(0);
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.numbered("raft-audit"));
-    private volatile Schedule schedule = Schedule.DEFAULT;
+    private volatile AuditSchedule schedule = AuditSchedule.DEFAULT;
 
     /**
      * @param directory for evidence; made when it is needed
@@ -73,12 +73,12 @@ public final class Audit implements AutoCloseable {
             Store store,
             List<Table> tables,
             Path directory,
-            Supplier<RangeTransfer> transfer,
+            Supplier<SnapshotTransport> transfer,
             IntSupplier featureLevel) {
         this.self = self;
         this.store = store;
         this.tables = tables;
-        peers = new Peers(transfer, featureLevel);
+        peers = new AuditClient(transfer, featureLevel);
         repair = new RowRepair(tables, store, peers);
         evidence = new Evidence(directory, tables);
     }
@@ -90,7 +90,7 @@ public final class Audit implements AutoCloseable {
     }
 
     /** Takes effect after the next poll. */
-    public void reschedule(Schedule next) {
+    public void reschedule(AuditSchedule next) {
         schedule = next;
     }
 
@@ -138,7 +138,7 @@ public final class Audit implements AutoCloseable {
      * @param holdings reads what a content holds
      * @throws UnavailableException if no other replica is known to be whole yet
      */
-    public void beforeEmptying(GroupId id, Function<Reads, Map<Integer, Holding>> holdings)
+    public void beforeEmptying(GroupId id, Function<Reads, Map<Integer, ReplicaExtent>> holdings)
             throws IOException, InterruptedException {
         GroupStore content = store.find(id.toString()).orElse(null);
         if (content == null) {
@@ -153,19 +153,19 @@ public final class Audit implements AutoCloseable {
         forgetReadTicket(id);
     }
 
-    private static Map<Integer, Holding> readable(
-            GroupId id, View content, Function<Reads, Map<Integer, Holding>> holdings) {
+    private static Map<Integer, ReplicaExtent> readable(
+            GroupId id, View content, Function<Reads, Map<Integer, ReplicaExtent>> holdings) {
         try {
             return holdings.apply(content);
         } catch (CorruptException e) {
-            LOG.warn("a damaged replica can't tell what it holds group={} cause={}", id, e.getMessage());
+            LOG.warn("can't read the sequences of a damaged replica group={} cause={}", id, e.getMessage());
             return Map.of();
         }
     }
 
-    private void checkNothingIsLost(GroupId id, Map<Integer, Holding> own, AuditAnswer whole) throws IOException {
+    private void checkNothingIsLost(GroupId id, Map<Integer, ReplicaExtent> own, AuditAnswer whole) throws IOException {
         for (Map.Entry<Integer, Long> theirs : whole.getLastSequencesMap().entrySet()) {
-            Holding held = own.get(theirs.getKey());
+            ReplicaExtent held = own.get(theirs.getKey());
             if (held != null && held.lastSequence() > theirs.getValue()) {
                 String text = "it holds stream number %d up to sequence %d, and another replica only up to %d"
                         .formatted(theirs.getKey(), held.lastSequence(), theirs.getValue());
@@ -309,7 +309,7 @@ public final class Audit implements AutoCloseable {
                     return;
                 } catch (RuntimeException | Error e) {
                     MemoryErrors.report(e);
-                    LOG.error("the audit has failed, and goes on", e);
+                    LOG.error("an audit step failed, the audit continues", e);
                 }
             }
         });
@@ -320,7 +320,7 @@ public final class Audit implements AutoCloseable {
         threads.shutdownNow();
         try {
             if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("the audit hasn't ended {} s after it was closed", CLOSE_SECONDS);
+                LOG.warn("the audit hasn't stopped {} s after it was closed", CLOSE_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -354,7 +354,7 @@ public final class Audit implements AutoCloseable {
         return tables;
     }
 
-    Peers peers() {
+    AuditClient peers() {
         return peers;
     }
 
@@ -362,7 +362,7 @@ public final class Audit implements AutoCloseable {
         return evidence;
     }
 
-    Schedule schedule() {
+    AuditSchedule schedule() {
         return schedule;
     }
 }

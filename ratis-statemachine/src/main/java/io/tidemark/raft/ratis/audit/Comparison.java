@@ -17,7 +17,7 @@ final class Comparison {
     record Pinned(long index, View view) {}
 
     /** A new conclusion, with the reports that it rests on. */
-    record Finding(long index, Agreement agreement, Verdict verdict, Map<PeerId, ContentReport> reports) {}
+    record Finding(long index, Agreement agreement, AuditResult result, Map<PeerId, ContentReport> reports) {}
 
     private static final long NONE = -1;
 
@@ -133,9 +133,9 @@ final class Comparison {
                         && answer.getValue().getRunning()
                         && (answer.getValue().getDigesting()
                                 || answer.getValue().getAppliedIndex() < index));
-        Verdict verdict = Verdict.of(counted, voters.size());
+        AuditResult result = AuditResult.of(counted, voters.size());
         Agreement before = agreement();
-        Agreement now = agreement(verdict);
+        Agreement now = agreement(result);
         boolean isTooEarly = now == Agreement.UNDECIDED && isExpected;
         // The voter that is missing may be the one that holds the messages, or the one that has decided the last
         // comparison.
@@ -143,19 +143,19 @@ final class Comparison {
         if (now == Agreement.UNKNOWN || isTooEarly || isStillDisputed) {
             return Optional.empty();
         }
-        wasUnanimous = !now.isTrouble() && (wasUnanimous || (isComplete && !verdict.differ()));
+        wasUnanimous = !now.isTrouble() && (wasUnanimous || (isComplete && !result.differ()));
         hasHeardAll |= isComplete;
-        finding = new Finding(index, now, verdict, counted);
+        finding = new Finding(index, now, result, counted);
         return now == before ? Optional.empty() : Optional.of(finding);
     }
 
-    private Agreement agreement(Verdict verdict) {
-        if (verdict.winners().isEmpty()) {
-            return verdict.differ() ? Agreement.UNDECIDED : Agreement.UNKNOWN;
+    private Agreement agreement(AuditResult result) {
+        if (result.winners().isEmpty()) {
+            return result.differ() ? Agreement.UNDECIDED : Agreement.UNKNOWN;
         }
-        if (verdict.winners().contains(self)) {
-            return verdict.isMajority() ? Agreement.AGREED : Agreement.OTHERS_EMPTY;
+        if (result.winners().contains(self)) {
+            return result.isMajority() ? Agreement.AGREED : Agreement.OTHERS_EMPTY;
         }
-        return verdict.isMajority() ? Agreement.OUTVOTED : Agreement.EMPTY;
+        return result.isMajority() ? Agreement.OUTVOTED : Agreement.EMPTY;
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.raft.ratis.audit;
 
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.RaftTables;
+import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ratis.proto.ContentReport;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
@@ -31,7 +31,7 @@ final class ContentDigest {
     }
 
     /** Takes long. Large values aren't read: the scrub checks that each one that is described is there. */
-    static ContentReport.Builder of(View content, List<Table> tables, Map<Integer, Holding> holdings)
+    static ContentReport.Builder of(View content, List<Table> tables, Map<Integer, ReplicaExtent> holdings)
             throws InterruptedException {
         ContentReport.Builder report = ContentReport.newBuilder();
         for (Table table : tables) {

@@ -1,9 +1,9 @@
 package io.tidemark.raft.ratis.audit;
 
 import io.tidemark.raft.GroupId;
-import io.tidemark.raft.Holding;
 import io.tidemark.raft.Leadership;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Reads;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public interface Replica {
     /** Empty while the member is down, and while two configurations overlap. */
     Set<PeerId> voters();
 
-    Map<Integer, Holding> holdings(Reads content);
+    Map<Integer, ReplicaExtent> holdings(Reads content);
 
     /** On the leader: appends an entry without commands. It may be lost. */
     void beginComparison();

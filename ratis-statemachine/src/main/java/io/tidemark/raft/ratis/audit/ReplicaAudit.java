@@ -228,7 +228,7 @@ public final class ReplicaAudit {
         }
         if (comparison.agreement() == Agreement.EMPTY && replica.leadership().isLeader()) {
             comparison.finding().stream()
-                    .flatMap(finding -> finding.verdict().winners().stream())
+                    .flatMap(finding -> finding.result().winners().stream())
                     .filter(answers::containsKey)
                     .findFirst()
                     .ifPresent(replica::transferLeadership);
@@ -320,17 +320,17 @@ public final class ReplicaAudit {
                 isWanted |= answer.getWantsComparison() && answer.getAppliedIndex() >= lastIndex;
             }
         }
-        Schedule times = audit.schedule();
+        AuditSchedule times = audit.schedule();
         boolean isDisputed = comparison.agreement().isTrouble();
         Duration rest =
                 isWanted || (hasMismatch && !isDisputed) ? times.pause() : isDisputed ? times.retry() : times.round();
-        if (isUnderWay(answers, lastIndex)) {
+        if (isInFlight(answers, lastIndex)) {
             comparedAtNanos = System.nanoTime(); // The next one would void the reports before all have heard them.
         }
         return System.nanoTime() - comparedAtNanos >= rest.toNanos();
     }
 
-    private boolean isUnderWay(Map<PeerId, AuditAnswer> answers, long index) {
+    private boolean isInFlight(Map<PeerId, AuditAnswer> answers, long index) {
         boolean isAnyBehind =
                 answers.values().stream().anyMatch(answer -> answer.getRunning() && answer.getAppliedIndex() < index);
         return comparison.isDigesting()

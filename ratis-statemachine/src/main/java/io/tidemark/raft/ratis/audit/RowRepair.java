@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RowRepair {
     private final List<Table> tables;
     private final Store store;
-    private final Peers peers;
+    private final AuditClient peers;
 
-    RowRepair(List<Table> tables, Store store, Peers peers) {
+    RowRepair(List<Table> tables, Store store, AuditClient peers) {
         this.tables = tables;
         this.store = store;
         this.peers = peers;

@@ -57,7 +57,7 @@ final class Scrub {
     private final Replica replica;
     private final List<Table> tables;
     private final RowRepair repair;
-    private final Supplier<Schedule> schedule;
+    private final Supplier<AuditSchedule> schedule;
 
     // Guarded by this.
     /** The first pass that answers each ticket. */
@@ -75,7 +75,7 @@ final class Scrub {
     private long repairedAtNanos;
     private String damage = "";
 
-    Scrub(Replica replica, List<Table> tables, RowRepair repair, Supplier<Schedule> schedule) {
+    Scrub(Replica replica, List<Table> tables, RowRepair repair, Supplier<AuditSchedule> schedule) {
         this.replica = replica;
         this.tables = tables;
         this.repair = repair;
@@ -107,7 +107,7 @@ final class Scrub {
 
     /** For how long a pass has been due; negative if it isn't yet. */
     synchronized long overdueNanos(long nowNanos) {
-        Schedule times = schedule.get();
+        AuditSchedule times = schedule.get();
         long restNanos =
                 (endedPasses == 0 ? times.pause() : damage.isEmpty() ? times.round() : times.retry()).toNanos();
         return nowNanos - idleSinceNanos - restNanos;

@@ -24,14 +24,17 @@ final class EarlyElections {
     private EarlyElections() {}
 
     /** Any thread. */
-    static void without(RaftPeerId leader, Desk desk) {
-        after(0, desk, () -> desk.server().getGroupIds().forEach(group -> doubt(leader, group, desk)));
+    static void without(RaftPeerId leader, LocalMembers localMembers) {
+        after(
+                0,
+                localMembers,
+                () -> localMembers.server().getGroupIds().forEach(group -> doubt(leader, group, localMembers)));
     }
 
-    private static void doubt(RaftPeerId leader, RaftGroupId group, Desk desk) {
-        PatchedDivision division = desk.division(new GroupId(group.getUuid()));
-        if (division != null && division.doubt(leader) && desk.votes().mayTakeOver()) {
-            after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), desk, division::standIfInDoubt);
+    private static void doubt(RaftPeerId leader, RaftGroupId group, LocalMembers localMembers) {
+        PatchedDivision division = localMembers.division(new GroupId(group.getUuid()));
+        if (division != null && division.doubt(leader) && localMembers.votes().mayTakeOver()) {
+            after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), localMembers, division::standIfInDoubt);
         }
     }
 
@@ -48,8 +51,8 @@ final class EarlyElections {
                 place + division.getMemberId().getGroupId().getUuid().hashCode(), Math.max(1, left.size()));
     }
 
-    private static void after(long millis, Desk desk, Runnable task) {
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, desk.aside())
+    private static void after(long millis, LocalMembers localMembers, Runnable task) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, localMembers.aside())
                 .execute(task);
     }
 }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a frame carries. Codes are part of the wire format. */
 enum FrameKind {
-    /** The first frame in each direction: {@link Greeting}. */
+    /** The first frame in each direction: {@link Handshake}. */
     HELLO(1),
     APPEND(2),
     VOTE(3),
@@ -12,15 +12,15 @@ enum FrameKind {
     STAND(5),
     TERMS(6),
     PULSE(7),
-    /** The dialling node's last word of the {@link Greeting}. */
+    /** The dialling node's last word of the {@link Handshake}. */
     PROOF(8),
-    /** {@link Entries}. */
+    /** {@link AppendRequest}. */
     ENTRIES(9),
-    /** A {@link #VOTE} whose candidate needs all voters: see {@link VoteKeeper#needsAllVoters}. */
+    /** A {@link #VOTE} whose candidate needs all voters: see {@link VoteStore#needsAllVoters}. */
     UNANIMOUS_VOTE(10),
-    /** {@link Introductions#progress}, answered by the other node's. */
+    /** {@link HandshakeListener#progress}, answered by the other node's. */
     PROGRESS(11),
-    /** Asks a leader to prove its term: see {@link VoteKeeper#checkMayFollow}. From feature level 7 on. */
+    /** Asks a leader to prove its term: see {@link VoteStore#checkMayFollow}. From feature level 7 on. */
     PROVE(12),
     /** The answer to a request: a message whose type its kind tells. */
     ANSWER(16),

@@ -10,20 +10,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts what a connection brings into frames; each payload is copied once. The first frames are the {@link Greeting}'s: until
+ * Cuts what a connection brings into frames; each payload is copied once. The first frames are the {@link Handshake}'s: until
  * it is over, the other node gets no memory. A connection that sends anything else than frames is closed.
  */
 abstract class FrameReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(FrameReader.class);
 
-    private final Greeting greeting;
+    private final Handshake handshake;
     private final ByteBuf header = Unpooled.buffer(Frames.HEADER_BYTES, Frames.HEADER_BYTES);
     private boolean greeted;
     private byte @Nullable [] payload;
     private int filled;
 
-    FrameReader(Greeting greeting) {
-        this.greeting = greeting;
+    FrameReader(Handshake handshake) {
+        this.handshake = handshake;
     }
 
     boolean isGreeted() {
@@ -54,7 +54,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             int length = header.getInt(0);
-            if (length < 0 || length > (greeted ? Frames.PAYLOAD_BYTES_MAX : Greeting.BYTES_MAX)) {
+            if (length < 0 || length > (greeted ? Frames.PAYLOAD_BYTES_MAX : Handshake.BYTES_MAX)) {
                 throw new IOException("a frame of " + length + " bytes");
             }
             payload = new byte[length];
@@ -76,7 +76,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
         }
         if (greeted) {
             frame(kind, number, whole);
-        } else if (greeting.take(kind, whole)) {
+        } else if (handshake.take(kind, whole)) {
             greeted = true;
             greeted();
         }

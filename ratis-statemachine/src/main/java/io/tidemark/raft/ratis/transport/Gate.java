@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /** Lets short tasks through side by side while nobody has shut it. A task never waits at it: it is turned away. Any thread. */
 public final class Gate {
     /** Who shuts the gate may be one of the tasks, or hold what one of them needs. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
@@ -45,7 +45,7 @@ public final class Gate {
     public void shut() {
         shutBy.incrementAndGet();
         long beganNanos = System.nanoTime();
-        while (inside.get() > 0 && System.nanoTime() - beganNanos < PATIENCE_NANOS) {
+        while (inside.get() > 0 && System.nanoTime() - beganNanos < TIMEOUT_NANOS) {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }

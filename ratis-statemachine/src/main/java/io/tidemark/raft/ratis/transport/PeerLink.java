@@ -64,8 +64,8 @@ final class PeerLink {
     private final Bootstrap bootstrap;
     private final Executor aside;
     private final TransportConfig config;
-    private final Set<FollowerFeed> appenders = new CopyOnWriteArraySet<>();
-    private volatile @Nullable Outlet outlet;
+    private final Set<FollowerAppender> appenders = new CopyOnWriteArraySet<>();
+    private volatile @Nullable FrameWriter frameWriter;
 
     /** Frames, and their bytes, on their way to the event loop: none overtakes them. */
     private final AtomicInteger crossing = new AtomicInteger();
@@ -79,7 +79,7 @@ final class PeerLink {
     private final LongObjectMap<Answer> awaited = new LongObjectHashMap<>();
     private final List<Parked> parked = new ArrayList<>();
     private final List<Question> questions = new ArrayList<>();
-    private final Pulses pulses = new Pulses(this);
+    private final CoalescedHeartbeats coalescedHeartbeats = new CoalescedHeartbeats(this);
     private long lastNumber;
     private long waitingSinceNanos;
     private long pingedAtNanos = System.nanoTime();
@@ -102,12 +102,12 @@ final class PeerLink {
     }
 
     boolean isOpen() {
-        return outlet != null;
+        return frameWriter != null;
     }
 
     /** Whether the connection takes more before what was written has left. */
     boolean isWritable() {
-        Outlet current = outlet;
+        FrameWriter current = frameWriter;
         return current != null
                 && crossingBytes.get() < CROSSING_BYTES_MAX
                 && current.channel().isWritable();
@@ -149,26 +149,30 @@ final class PeerLink {
         }
     }
 
-    /** Exchanges {@link Introductions#progress} and reads the other node's clock; each new connection does so, too. Any thread. */
+    /** Exchanges {@link HandshakeListener#progress} and reads the other node's clock; each new connection does so, too. Any thread. */
     void tellProgress() {
         if (!isOpen()) {
             connectIfDue();
             return;
         }
         long askedAtNanos = System.nanoTime();
-        send(Frames.encode(FrameKind.PROGRESS, config.introductions().progress().toByteArray()), new Answer() {
-            @Override
-            public void arrived(byte[] payload) throws IOException {
-                Introduction theirs = Introduction.parseFrom(payload);
-                config.introductions().heard(theirs);
-                config.timing().heardClock(peer.toString(), theirs.getClock(), askedAtNanos);
-            }
+        send(
+                Frames.encode(
+                        FrameKind.PROGRESS,
+                        config.handshakeListener().progress().toByteArray()),
+                new Answer() {
+                    @Override
+                    public void arrived(byte[] payload) throws IOException {
+                        Introduction theirs = Introduction.parseFrom(payload);
+                        config.handshakeListener().heard(theirs);
+                        config.timing().heardClock(peer.toString(), theirs.getClock(), askedAtNanos);
+                    }
 
-            @Override
-            public void failed(String reason) {
-                LOG.debug("progress isn't told peer={} cause={}", peer, reason);
-            }
-        });
+                    @Override
+                    public void failed(String reason) {
+                        LOG.debug("can't send a progress frame peer={} cause={}", peer, reason);
+                    }
+                });
     }
 
     /** The term that the node has proved to lead the group in; -1 if it hasn't. Any thread. */
@@ -197,7 +201,7 @@ final class PeerLink {
     private void sendQuestions() {
         List<Question> asked = List.copyOf(questions);
         questions.clear();
-        if (outlet == null && !isConnectDue()) {
+        if (frameWriter == null && !isConnectDue()) {
             asked.forEach(one -> one.term().accept(-1));
             return;
         }
@@ -249,7 +253,7 @@ final class PeerLink {
             answer.failed("the transport is closed");
             return;
         }
-        Outlet current = outlet;
+        FrameWriter current = frameWriter;
         if (current == null) {
             parked.add(new Parked(frame, answer));
             connect();
@@ -258,7 +262,7 @@ final class PeerLink {
         }
     }
 
-    private void write(Outlet current, ByteBuf frame, Answer answer) {
+    private void write(FrameWriter current, ByteBuf frame, Answer answer) {
         long number = ++lastNumber;
         if (awaited.isEmpty()) {
             waitingSinceNanos = System.nanoTime();
@@ -269,12 +273,12 @@ final class PeerLink {
     }
 
     /** Any thread: it is told when the connection opens or takes more, and at least every {@value TICK_MILLIS} ms. */
-    void attach(FollowerFeed appender) {
+    void attach(FollowerAppender appender) {
         appenders.add(appender);
         later(this::tickSoon);
     }
 
-    void detach(FollowerFeed appender) {
+    void detach(FollowerAppender appender) {
         appenders.remove(appender);
     }
 
@@ -296,10 +300,10 @@ final class PeerLink {
             pingedAtNanos = now;
             tellProgress(); // Answered without the disk: a slow vote doesn't cost the connection.
         }
-        if (outlet != null) {
-            pulses.beat(appenders, now);
+        if (frameWriter != null) {
+            coalescedHeartbeats.beat(appenders, now);
         }
-        for (FollowerFeed appender : appenders) {
+        for (FollowerAppender appender : appenders) {
             appender.guarded(() -> appender.tick(now));
         }
         tickSoon();
@@ -319,7 +323,7 @@ final class PeerLink {
     }
 
     private void connect() {
-        if (connecting || closed || outlet != null) {
+        if (connecting || closed || frameWriter != null) {
             return;
         }
         connecting = true;
@@ -364,7 +368,7 @@ final class PeerLink {
                     @Override
                     protected void initChannel(Channel channel) {
                         config.encrypt(channel, true);
-                        channel.pipeline().addLast(new Inlet(new Outlet(channel)));
+                        channel.pipeline().addLast(new Inlet(new FrameWriter(channel)));
                     }
                 })
                 .connect(resolved)
@@ -376,18 +380,18 @@ final class PeerLink {
     }
 
     /** The node at the other end belongs to the cluster. */
-    private void connected(Outlet opened) {
+    private void connected(FrameWriter opened) {
         if (closed) {
             opened.channel().close();
             return;
         }
         connecting = false;
-        outlet = opened;
+        frameWriter = opened;
         List<Parked> now = List.copyOf(parked);
         parked.clear();
         now.forEach(request -> write(opened, request.frame(), request.answer()));
         tellProgress();
-        appenders.forEach(FollowerFeed::notifyLogAppender);
+        appenders.forEach(FollowerAppender::notifyLogAppender);
     }
 
     private void notConnected(String reason) {
@@ -407,11 +411,11 @@ final class PeerLink {
     }
 
     private void drop(String reason) {
-        Outlet current = outlet;
+        FrameWriter current = frameWriter;
         if (current == null) {
             return;
         }
-        outlet = null;
+        frameWriter = null;
         connectAgainNanos = System.nanoTime() + RECONNECT_PAUSE_NANOS;
         LOG.info("raft connection dropped peer={} cause={}", peer, reason);
         current.channel().close();
@@ -431,28 +435,28 @@ final class PeerLink {
 
     /** Reads what the other node answers. */
     private final class Inlet extends FrameReader {
-        private final Outlet opened;
-        private final Greeting.Dialling greeting;
+        private final FrameWriter opened;
+        private final Handshake.Dialling handshake;
 
-        Inlet(Outlet opened) {
+        Inlet(FrameWriter opened) {
             this(
                     opened,
-                    new Greeting.Dialling(
+                    new Handshake.Dialling(
                             config.secret(),
-                            config.introductions(),
-                            Introductions.digest(peer.toString()),
+                            config.handshakeListener(),
+                            HandshakeListener.digest(peer.toString()),
                             opened::write));
         }
 
-        private Inlet(Outlet opened, Greeting.Dialling greeting) {
-            super(greeting);
+        private Inlet(FrameWriter opened, Handshake.Dialling handshake) {
+            super(handshake);
             this.opened = opened;
-            this.greeting = greeting;
+            this.handshake = handshake;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            greeting.begin();
+            handshake.begin();
             loop.schedule(
                     () -> {
                         if (!isGreeted()) {
@@ -499,13 +503,13 @@ final class PeerLink {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
             if (context.channel().isWritable()) {
-                appenders.forEach(FollowerFeed::notifyLogAppender);
+                appenders.forEach(FollowerAppender::notifyLogAppender);
             }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            Outlet current = outlet;
+            FrameWriter current = frameWriter;
             if (!isGreeted()) {
                 notConnected("not greeted by the node at its address");
             } else if (current != null && current.channel() == context.channel()) {

@@ -93,7 +93,7 @@ public final class Transport implements RaftServerRpc {
 
     @Override
     public void start() throws IOException {
-        Desk desk = new Desk(
+        LocalMembers localMembers = new LocalMembers(
                 config.self(),
                 ByteString.copyFromUtf8(config.self().toString()),
                 server,
@@ -110,7 +110,7 @@ public final class Transport implements RaftServerRpc {
                     @Override
                     protected void initChannel(Channel channel) {
                         config.encrypt(channel, false);
-                        channel.pipeline().addLast(new Inbound(channel, desk, config));
+                        channel.pipeline().addLast(new RequestHandler(channel, localMembers, config));
                     }
                 })
                 .bind(config.host(), config.port())
@@ -177,15 +177,15 @@ public final class Transport implements RaftServerRpc {
         return link == null ? CompletableFuture.completedFuture(-1L) : link.askForProof(group);
     }
 
-    /** Tells all nodes that are connected {@link Introductions#progress}. Any thread. */
+    /** Tells all nodes that are connected {@link HandshakeListener#progress}. Any thread. */
     public void tellProgress() {
         links.values().stream()
                 .filter(link -> !link.peer().equals(server.getId()))
                 .forEach(PeerLink::tellProgress);
     }
 
-    FollowerFeed appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        return new FollowerFeed(division, leader, follower, link(follower.getPeer()), config.aside());
+    FollowerAppender appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        return new FollowerAppender(division, leader, follower, link(follower.getPeer()), config.aside());
     }
 
     /**
@@ -204,11 +204,11 @@ public final class Transport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        GroupId group = Desk.group(request.getServerRequest());
+        GroupId group = LocalMembers.group(request.getServerRequest());
         config.votes().checkMayStand(group);
         if (request.getPreVote()) {
             // The candidate syncs its own vote next: event loops that still took it for a follower have to be through.
-            Desk.apartFromEventLoops(server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
+            LocalMembers.apartFromEventLoops(server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
         } else {
             config.votes().keep(group); // The candidate has voted for itself.
         }
@@ -250,7 +250,7 @@ public final class Transport implements RaftServerRpc {
             @Override
             public void arrived(byte[] payload) throws IOException {
                 if (!reply.complete(Frames.parse(parser, payload)) && kind != FrameKind.STAND) {
-                    config.timing().lateVote(Desk.group(envelope), System.nanoTime() - askedAtNanos);
+                    config.timing().lateVote(LocalMembers.group(envelope), System.nanoTime() - askedAtNanos);
                 }
             }
 

@@ -30,8 +30,8 @@ public record TransportConfig(
         @Nullable SSLContext tls,
         Predicate<GroupId> isOpen,
         Executor aside,
-        VoteKeeper votes,
-        Introductions introductions,
+        VoteStore votes,
+        HandshakeListener handshakeListener,
         Timing timing) {
     private static final String KEY = "io.tidemark.raft.transport";
 

@@ -39,7 +39,9 @@ class VerdictTest {
         for (ContentReport report : reports) {
             byPeer.put(new PeerId(Character.toString('a' + byPeer.size()), "1"), report);
         }
-        return Verdict.of(byPeer, voters).winners().stream().map(PeerId::node).collect(Collectors.joining());
+        return AuditResult.of(byPeer, voters).winners().stream()
+                .map(PeerId::node)
+                .collect(Collectors.joining());
     }
 
     @Test

@@ -23,9 +23,9 @@ final class EntriesTest {
 
     @Test
     void entriesArriveAsTheyWereSent() throws IOException {
-        Entries sent = entries(TermIndex.valueOf(3, 41), entry(4, 42, "first"), entry(4, 43, ""));
+        AppendRequest sent = entries(TermIndex.valueOf(3, 41), entry(4, 42, "first"), entry(4, 43, ""));
 
-        Entries read = Entries.read(payload(sent.encode()));
+        AppendRequest read = AppendRequest.read(payload(sent.encode()));
 
         assertThat(read).isEqualTo(sent);
         assertThat(read.lastIndex()).isEqualTo(43);
@@ -33,7 +33,8 @@ final class EntriesTest {
 
     @Test
     void theFirstEntriesOfALogHaveNoneBefore() throws IOException {
-        Entries read = Entries.read(payload(entries(null, entry(1, 0, "x")).encode()));
+        AppendRequest read =
+                AppendRequest.read(payload(entries(null, entry(1, 0, "x")).encode()));
 
         assertThat(read.previous()).isNull();
         assertThat(read.toRequest().hasPreviousLog()).isFalse();
@@ -41,7 +42,7 @@ final class EntriesTest {
 
     @Test
     void ratisIsAskedTheSame() {
-        Entries entries = entries(TermIndex.valueOf(3, 41), entry(4, 42, "first"));
+        AppendRequest entries = entries(TermIndex.valueOf(3, 41), entry(4, 42, "first"));
 
         AppendEntriesRequestProto request = entries.toRequest();
 
@@ -57,21 +58,21 @@ final class EntriesTest {
     void whatEndsTooEarlyIsRefused() {
         byte[] payload = payload(entries(null, entry(1, 0, "x")).encode());
 
-        assertThatThrownBy(() -> Entries.read(Arrays.copyOf(payload, payload.length - 1)))
+        assertThatThrownBy(() -> AppendRequest.read(Arrays.copyOf(payload, payload.length - 1)))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> Entries.read(new byte[7])).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> AppendRequest.read(new byte[7])).isInstanceOf(IOException.class);
     }
 
     @Test
     void answersArriveAsTheyWereSent() throws IOException {
-        FollowerAnswer sent = new FollowerAnswer(AppendResult.INCONSISTENCY, 7, 12, -1, 9);
+        AppendResponse sent = new AppendResponse(AppendResult.INCONSISTENCY, 7, 12, -1, 9);
 
-        assertThat(FollowerAnswer.read(payload(sent.encode()))).isEqualTo(sent);
-        assertThatThrownBy(() -> FollowerAnswer.read(new byte[3])).isInstanceOf(IOException.class);
+        assertThat(AppendResponse.read(payload(sent.encode()))).isEqualTo(sent);
+        assertThatThrownBy(() -> AppendResponse.read(new byte[3])).isInstanceOf(IOException.class);
     }
 
-    private static Entries entries(@Nullable TermIndex previous, LogEntryProto... entries) {
-        return new Entries(new UUID(1, 2), LEADER, FOLLOWER, 5, previous, 40, List.of(entries));
+    private static AppendRequest entries(@Nullable TermIndex previous, LogEntryProto... entries) {
+        return new AppendRequest(new UUID(1, 2), LEADER, FOLLOWER, 5, previous, 40, List.of(entries));
     }
 
     private static LogEntryProto entry(long term, long index, String content) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameReaderTest {
-    private static final Introductions NAMELESS = receiver -> Introduction.getDefaultInstance();
+    private static final HandshakeListener NAMELESS = receiver -> Introduction.getDefaultInstance();
 
     private final List<String> frames = new ArrayList<>();
 
@@ -30,7 +30,7 @@ class FrameReaderTest {
     private final List<ByteBuf> said = new ArrayList<>();
 
     private final EmbeddedChannel channel =
-            new EmbeddedChannel(new FrameReader(new Greeting.Accepting(secret, NAMELESS, said::add)) {
+            new EmbeddedChannel(new FrameReader(new Handshake.Accepting(secret, NAMELESS, said::add)) {
                 @Override
                 void frame(FrameKind kind, long number, byte[] payload) throws IOException {
                     frames.add(kind + " " + number + " " + new String(payload, StandardCharsets.UTF_8));
@@ -47,7 +47,7 @@ class FrameReaderTest {
     /** Says what a node with this secret says on a new connection. */
     private void greet(ClusterSecret theirs) throws IOException {
         List<ByteBuf> out = new ArrayList<>();
-        Greeting.Dialling node = new Greeting.Dialling(theirs, NAMELESS, 0, out::add);
+        Handshake.Dialling node = new Handshake.Dialling(theirs, NAMELESS, 0, out::add);
         node.begin();
         channel.writeInbound(out.remove(0));
         node.take(FrameKind.HELLO, payload(said.remove(0)));
@@ -80,26 +80,26 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void aStrangersGreetingIsRefused(long seed) throws IOException {
+    void aStrangersHandshakeIsRefused(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 2000; i++) {
             List<ByteBuf> out = new ArrayList<>();
-            new Greeting.Dialling(secret, NAMELESS, 0, out::add).begin();
+            new Handshake.Dialling(secret, NAMELESS, 0, out::add).begin();
             byte[] hello = damaged(payload(out.remove(0)), random);
-            Greeting accepting = new Greeting.Accepting(secret, NAMELESS, ByteBuf::release);
+            Handshake accepting = new Handshake.Accepting(secret, NAMELESS, ByteBuf::release);
             try {
                 accepting.take(FrameKind.HELLO, hello);
-                assertThat(hello).hasSize(Greeting.VERSION.length() + ClusterSecret.NONCE_BYTES);
+                assertThat(hello).hasSize(Handshake.VERSION.length() + ClusterSecret.NONCE_BYTES);
             } catch (IOException refused) {
                 continue;
             }
-            byte[] proof = damaged(new byte[random.nextInt(1, Greeting.BYTES_MAX)], random);
+            byte[] proof = damaged(new byte[random.nextInt(1, Handshake.BYTES_MAX)], random);
             assertThatThrownBy(() -> accepting.take(FrameKind.PROOF, proof)).isInstanceOf(IOException.class);
         }
     }
 
     private static byte[] damaged(byte[] good, SplittableRandom random) {
-        byte[] bad = random.nextInt(3) == 0 ? Arrays.copyOf(good, random.nextInt(Greeting.BYTES_MAX)) : good.clone();
+        byte[] bad = random.nextInt(3) == 0 ? Arrays.copyOf(good, random.nextInt(Handshake.BYTES_MAX)) : good.clone();
         for (int i = random.nextInt(4); i > 0 && bad.length > 0; i--) {
             bad[random.nextInt(bad.length)] = (byte) random.nextInt();
         }
@@ -107,7 +107,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void withoutTheGreetingTheConnectionIsClosed() {
+    void withoutTheHandshakeTheConnectionIsClosed() {
         channel.writeInbound(frame(FrameKind.APPEND, 1, "one"));
 
         assertThat(frames).isEmpty();
@@ -115,41 +115,41 @@ class FrameReaderTest {
     }
 
     @Test
-    void anotherVersionsGreetingIsRefused() {
+    void anotherVersionsHandshakeIsRefused() {
         channel.writeInbound(frame(FrameKind.HELLO, 0, "tidemark-raft 1"));
 
         assertThat(channel.isOpen()).isFalse();
-        assertThat(payload(said.get(0))).asString(StandardCharsets.UTF_8).isEqualTo(Greeting.VERSION);
-        assertThatThrownBy(() -> new Greeting.Dialling(secret, NAMELESS, 0, said::add)
+        assertThat(payload(said.get(0))).asString(StandardCharsets.UTF_8).isEqualTo(Handshake.VERSION);
+        assertThatThrownBy(() -> new Handshake.Dialling(secret, NAMELESS, 0, said::add)
                         .take(FrameKind.REFUSAL, "tidemark-raft 9".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContainingAll("tidemark-raft 9", Greeting.VERSION);
+                .hasMessageContainingAll("tidemark-raft 9", Handshake.VERSION);
     }
 
     @Test
     void aNodeThatKnowsAnotherSecretHearsSoAndSaysNothingMore() {
         ClusterSecret other = ClusterSecret.of("c", List.of(new ClusterSecret.Credentials("route", "guessed")));
 
-        assertThatThrownBy(() -> greet(other)).hasMessage(Greeting.REFUSED);
+        assertThatThrownBy(() -> greet(other)).hasMessage(Handshake.REFUSED);
     }
 
     @Test
     void anotherBuildIsMetWhereItSharesAFeatureLevel() throws IOException {
         int own = FeatureLevels.BUILD.newest();
-        Greeting greeting = new Greeting.Accepting(secret, NAMELESS, said::add);
+        Handshake handshake = new Handshake.Accepting(secret, NAMELESS, said::add);
         Introduction.Builder next = Introduction.newBuilder().setNewestLevel(own + 1);
 
-        greeting.meet(next.setOldestLevel(own).build());
+        handshake.meet(next.setOldestLevel(own).build());
 
-        assertThatThrownBy(() -> greeting.meet(next.setOldestLevel(own + 1).build()))
+        assertThatThrownBy(() -> handshake.meet(next.setOldestLevel(own + 1).build()))
                 .hasMessageContainingAll("feature level " + (own + 1), FeatureLevels.BUILD.toString());
-        assertThatThrownBy(() -> greeting.meet(Introduction.getDefaultInstance()))
+        assertThatThrownBy(() -> handshake.meet(Introduction.getDefaultInstance()))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
     void aMadeUpProofClosesTheConnection() {
         List<ByteBuf> out = new ArrayList<>();
-        new Greeting.Dialling(secret, NAMELESS, 0, out::add).begin();
+        new Handshake.Dialling(secret, NAMELESS, 0, out::add).begin();
         channel.writeInbound(out.get(0));
         channel.writeInbound(Frames.encode(FrameKind.PROOF, new byte[ClusterSecret.PROOF_BYTES]));
 
@@ -170,7 +170,7 @@ class FrameReaderTest {
     @Test
     void whoHasNotGreetedGetsNoMemory() {
         channel.writeInbound(Unpooled.buffer()
-                .writeInt(Greeting.BYTES_MAX + 1)
+                .writeInt(Handshake.BYTES_MAX + 1)
                 .writeByte(1)
                 .writeLong(0)
                 .writeByte(0));

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class LaneTest {
     private final Queue<Runnable> aside = new ArrayDeque<>();
-    private final Lane lane = new Lane(aside::add);
+    private final OrderedExecutor orderedExecutor = new OrderedExecutor(aside::add);
     private final List<String> ran = new ArrayList<>();
 
     private void run(String name, boolean mayBlock) {
-        lane.run(() -> ran.add(name), mayBlock);
+        orderedExecutor.run(() -> ran.add(name), mayBlock);
     }
 
     @Test
@@ -43,7 +43,7 @@ class LaneTest {
 
     @Test
     void whatATaskAddsRunsBehindIt() {
-        lane.run(
+        orderedExecutor.run(
                 () -> {
                     run("inner", false);
                     ran.add("outer");
@@ -55,7 +55,7 @@ class LaneTest {
 
     @Test
     void whatCannotGoAsideRunsAllTheSame() {
-        Lane closing = new Lane(task -> {
+        OrderedExecutor closing = new OrderedExecutor(task -> {
             throw new RejectedExecutionException("planned");
         });
 
@@ -66,8 +66,8 @@ class LaneTest {
     }
 
     @Test
-    void taskThatThrowsDoesNotStopTheLane() {
-        lane.run(
+    void taskThatThrowsDoesNotStopTheOrderedExecutor() {
+        orderedExecutor.run(
                 () -> {
                     throw new AssertionError("planned");
                 },

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 
 /** A link to a socket that only listens. */
 class PeerLinkTest {
-    private static final Introductions NAMELESS = receiver -> Introduction.getDefaultInstance();
+    private static final HandshakeListener NAMELESS = receiver -> Introduction.getDefaultInstance();
 
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = loops.next();
@@ -47,7 +47,7 @@ class PeerLinkTest {
     @BeforeEach
     void listen() throws IOException {
         server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        server.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        server.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
     }
 
     @AfterEach
@@ -77,7 +77,7 @@ class PeerLinkTest {
     private DataInputStream greet(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         OutputStream out = socket.getOutputStream();
-        Greeting.Accepting node = new Greeting.Accepting(secret, NAMELESS, frame -> {
+        Handshake.Accepting node = new Handshake.Accepting(secret, NAMELESS, frame -> {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes).release();
             try {
@@ -143,14 +143,14 @@ class PeerLinkTest {
         send(link, 1);
         server.accept().close();
 
-        assertThat(failures.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isNotNull();
+        assertThat(failures.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isNotNull();
     }
 
     @Test
     void addressThatCannotBeReadFailsWhatWaitsForIt() throws Exception {
         PeerLink link = link("nowhere");
         send(link, 1);
-        assertThat(failures.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).contains("nowhere");
+        assertThat(failures.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).contains("nowhere");
 
         link.address("127.0.0.1:" + server.getLocalPort());
         send(link, 2);

@@ -6,36 +6,36 @@ import org.junit.jupiter.api.Test;
 
 final class TrailingTest {
     private int timers;
-    private final Trailing trailing = new Trailing(() -> timers++);
+    private final SpareFollowerBatching batching = new SpareFollowerBatching(() -> timers++);
 
     @Test
     void aFollowerThatWasNeededWaitsForNothing() {
-        trailing.answered(true);
-        trailing.answered(false);
+        batching.answered(true);
+        batching.answered(false);
 
-        assertThat(trailing.holdsBack(1, 100)).isFalse();
+        assertThat(batching.holdsBack(1, 100)).isFalse();
         assertThat(timers).isZero();
     }
 
     @Test
     void aSpareFollowersEntriesLeaveWhenTheirTimeIsUp() {
-        trailing.answered(true);
-        assertThat(trailing.holdsBack(1, 100)).isTrue();
-        assertThat(trailing.holdsBack(2, 100)).isTrue();
+        batching.answered(true);
+        assertThat(batching.holdsBack(1, 100)).isTrue();
+        assertThat(batching.holdsBack(2, 100)).isTrue();
         assertThat(timers).isOne();
 
-        trailing.timeIsUp(true);
+        batching.timeIsUp(true);
 
-        assertThat(trailing.holdsBack(2, 100)).isFalse();
-        assertThat(trailing.holdsBack(1, 100)).isTrue();
+        assertThat(batching.holdsBack(2, 100)).isFalse();
+        assertThat(batching.holdsBack(1, 100)).isTrue();
         assertThat(timers).isEqualTo(2);
     }
 
     @Test
     void manyOrLargeEntriesLeaveAtOnce() {
-        trailing.answered(true);
+        batching.answered(true);
 
-        assertThat(trailing.holdsBack(10, 100)).isFalse();
-        assertThat(trailing.holdsBack(1, 10_000)).isFalse();
+        assertThat(batching.holdsBack(10, 100)).isFalse();
+        assertThat(batching.holdsBack(1, 10_000)).isFalse();
     }
 }

@@ -1,0 +1,127 @@
+package io.tidemark.gateway.access;
+
+import io.tidemark.stream.model.subject.Subject;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which subjects a user may publish or subscribe to. An entry is a subject, or a subject and a queue with a blank between
+ * them.
+ *
+ * @param allow null means all
+ * @param deny wins over what is allowed
+ */
+public record SubjectPermissions(@Nullable List<String> allow, List<String> deny) {
+    public static final SubjectPermissions ALL = new SubjectPermissions(null, List.of());
+
+    public SubjectPermissions {
+        allow = allow == null ? null : List.copyOf(allow);
+        deny = List.copyOf(deny);
+    }
+
+    /** The first entry that is neither a subject nor, if queues may be named, a subject and a queue. */
+    public Optional<String> invalidEntry(boolean withQueues) {
+        return Stream.concat(allow == null ? Stream.empty() : allow.stream(), deny.stream())
+                .filter(entry ->
+                        !Arrays.stream(entry.split(" ", withQueues ? 2 : 1)).allMatch(Subject::isValid))
+                .findFirst();
+    }
+
+    /** True where a message may be sent to the literal subject. */
+    public boolean permitsPublish(String subject) {
+        return (allow == null || anyMatches(allow, subject)) && !anyMatches(deny, subject);
+    }
+
+    /** True if a message may be sent to each subject that this valid one covers. */
+    public boolean permitsPublishToAll(String subject) {
+        return permitsSubscription(subject, "") && !mustFilter(subject, "");
+    }
+
+    /** True where the subject, which may hold wildcards, may be subscribed to. {@code queue} is empty for none. */
+    public boolean permitsSubscription(String subject, String queue) {
+        if (!Subject.isValid(subject)) {
+            return true;
+        }
+        Subject wanted = new Subject(subject);
+        return (allow == null || isAllowed(allow, wanted, queue)) && !isDenied(wanted, queue);
+    }
+
+    /** True where some of what the permitted subscription matches must not be seen. */
+    public boolean mustFilter(String subject, String queue) {
+        if (deny.isEmpty() || !Subject.hasWildcard(subject)) {
+            return false;
+        }
+        Subject wanted = new Subject(subject);
+        for (String entry : deny) {
+            if (queueFits(entry, queue) && subjectOf(entry).overlaps(wanted)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** True where a message to the literal subject may reach a subscription that must be filtered. */
+    public boolean permitsDelivery(String subject, String queue) {
+        for (String entry : deny) {
+            if (queueFits(entry, queue) && subjectOf(entry).matches(subject)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean anyMatches(List<String> entries, String literal) {
+        for (String entry : entries) {
+            if (subjectOf(entry).matches(literal)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** If entries name queues for the subject, a queue has to be one of these. */
+    private static boolean isAllowed(List<String> entries, Subject wanted, String queue) {
+        boolean isPlainAllowed = false;
+        boolean namesQueues = false;
+        for (String entry : entries) {
+            if (subjectOf(entry).covers(wanted)) {
+                int blank = entry.indexOf(' ');
+                if (blank < 0) {
+                    isPlainAllowed = true;
+                } else if (!queue.isEmpty()) {
+                    namesQueues = true;
+                    if (queueFits(entry, queue) && queueOf(entry).covers(new Subject(queue))) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return isPlainAllowed && !namesQueues;
+    }
+
+    private boolean isDenied(Subject wanted, String queue) {
+        for (String entry : deny) {
+            if (queueFits(entry, queue) && subjectOf(entry).covers(wanted)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** An entry without a queue is about any. */
+    private static boolean queueFits(String entry, String queue) {
+        return entry.indexOf(' ') < 0 || (!queue.isEmpty() && queueOf(entry).matches(queue));
+    }
+
+    private static Subject queueOf(String entry) {
+        return new Subject(entry.substring(entry.indexOf(' ') + 1).strip());
+    }
+
+    private static Subject subjectOf(String entry) {
+        int blank = entry.indexOf(' ');
+        return new Subject(blank < 0 ? entry : entry.substring(0, blank));
+    }
+}

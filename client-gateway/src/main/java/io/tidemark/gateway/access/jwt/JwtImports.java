@@ -1,0 +1,271 @@
+package io.tidemark.gateway.access.jwt;
+
+import io.tidemark.gateway.access.AccountOutline;
+import io.tidemark.gateway.json.JsonObject;
+import io.tidemark.gateway.subject.AccountImports;
+import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.SubjectMappings;
+import io.tidemark.gateway.subject.SubjectMappings.Destination;
+import io.tidemark.gateway.subject.SubjectMappings.Mapping;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.interest.SubjectImport.Answers;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectMapper;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Joins what one account imports with what others export, as their JWTs say. */
+final class JwtImports {
+    private static final int WHOLE = 100;
+    private static final Logger LOG = LoggerFactory.getLogger(JwtImports.class);
+    private static final Duration DEFAULT_THRESHOLD = Duration.ofMinutes(2);
+
+    private final Map<String, JwtAccount> accounts;
+    private final long now;
+    private long nextChange = Long.MAX_VALUE;
+
+    /**
+     * @param accounts those that are known, by public key: ways to others come when these are
+     * @param now seconds since the epoch
+     */
+    JwtImports(Map<String, JwtAccount> accounts, long now) {
+        this.accounts = accounts;
+        this.now = now;
+    }
+
+    /** When an activation begins or ends, in seconds since the epoch; {@link Long#MAX_VALUE} for never. After {@link #imports}. */
+    long nextChange() {
+        return nextChange;
+    }
+
+    /** The account's ways and mappings; none where it isn't known. */
+    AccountImports imports(String key) {
+        JwtAccount account = accounts.get(key);
+        if (account == null) {
+            return AccountImports.NONE;
+        }
+        List<Way> imports = new ArrayList<>();
+        for (JsonObject wanted : account.nats().objects("imports")) {
+            JwtAccount exporting = accounts.get(wanted.text("account"));
+            if (exporting != null) {
+                add(imports, account, exporting, wanted);
+            }
+        }
+        return new AccountImports(imports, Map.of(key, mappings(account)));
+    }
+
+    AccountOutline outline(JwtAccount account) {
+        return new AccountOutline(
+                account.nats().objects("exports").stream()
+                        .map(JwtImports::outlineOfExport)
+                        .toList(),
+                account.nats().objects("imports").stream()
+                        .map(wanted -> outlineOfImport(account, wanted))
+                        .toList(),
+                account.tokenAt(now));
+    }
+
+    private static AccountOutline.Export outlineOfExport(JsonObject export) {
+        return new AccountOutline.Export(
+                export.text("type"),
+                export.text("subject"),
+                export.text("response_type"),
+                export.flag("token_req"),
+                List.of());
+    }
+
+    private AccountOutline.Import outlineOfImport(JwtAccount account, JsonObject wanted) {
+        JwtAccount exporting = accounts.get(wanted.text("account"));
+        boolean isGranted =
+                exporting != null && export(account, exporting, wanted).isPresent();
+        return new AccountOutline.Import(
+                wanted.text("type"), wanted.text("account"), exported(wanted), local(wanted), isGranted);
+    }
+
+    /** Other names for what its clients publish. What can't be used is left out, and named in the log. */
+    private static SubjectMappings mappings(JwtAccount account) {
+        JsonObject given = account.nats().object("mappings");
+        List<Mapping> mappings = new ArrayList<>();
+        for (String source : given.names()) {
+            List<Destination> destinations = new ArrayList<>();
+            for (JsonObject destination : given.objects(source)) {
+                try {
+                    destinations.add(destination(source, destination));
+                } catch (IllegalArgumentException unusable) {
+                    LOG.warn(
+                            "mapping of \"{}\" of account {} can't be used: {}",
+                            source,
+                            account.name(),
+                            unusable.getMessage());
+                }
+            }
+            if (!destinations.isEmpty()) {
+                mappings.add(new Mapping(source, destinations));
+            }
+        }
+        return new SubjectMappings(mappings);
+    }
+
+    /** Throws {@link IllegalArgumentException} if it can't be used. */
+    static Destination destination(String source, JsonObject claims) {
+        if (!claims.text("cluster").isEmpty()) {
+            throw new IllegalArgumentException("destinations for one cluster aren't supported");
+        }
+        long weight = claims.number("weight", 0);
+        if (weight < 0) {
+            throw new IllegalArgumentException("a weight is negative");
+        }
+        return Destination.of(source, claims.text("subject"), weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the import's two subjects don't fit each other. */
+    static void checkImport(JsonObject wanted) {
+        mapper(wanted);
+    }
+
+    /** From the subjects of the account in which a message is published to those of the other one. */
+    private static SubjectMapper mapper(JsonObject wanted) {
+        String ours = local(wanted);
+        return wanted.text("type").equals("service")
+                ? SubjectImport.mapper(pattern(ours), inOrderOf(ours, exported(wanted)))
+                : SubjectImport.mapper(wanted.text("subject"), ours);
+    }
+
+    private static String pattern(String local) {
+        return local.replaceAll("\\$[0-9]+", "*");
+    }
+
+    private void add(List<Way> imports, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        Optional<JsonObject> export = export(account, exporting, wanted);
+        try {
+            if (export.isEmpty()) {
+                LOG.warn(
+                        "account {} doesn't export {} \"{}\" to account {}",
+                        exporting.name(),
+                        wanted.text("type"),
+                        wanted.text("subject"),
+                        account.name());
+            } else {
+                imports.add(
+                        wanted.text("type").equals("service")
+                                ? service(account, exporting, wanted, export.get())
+                                : stream(account, exporting, wanted));
+            }
+        } catch (IllegalArgumentException unusable) {
+            LOG.warn("import of account {} can't be used: {}", account.name(), unusable.getMessage());
+        }
+    }
+
+    private Optional<JsonObject> export(JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        return exporting.nats().objects("exports").stream()
+                .filter(each -> permits(each, account, exporting, wanted))
+                .findFirst();
+    }
+
+    private boolean permits(JsonObject export, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        long position = export.number("account_token_position", 0);
+        return export.text("type").equals(wanted.text("type"))
+                && covers(export.text("subject"), exported(wanted))
+                && (position == 0
+                        ? !export.flag("token_req") || isActivated(export, account, exporting, wanted)
+                        : names(account, exported(wanted), position));
+    }
+
+    /** An export may leave each account the subjects that have its key at one position, counted from 1. */
+    private static boolean names(JwtAccount account, String subject, long position) {
+        String[] tokens = subject.split("\\.", -1);
+        return position > 0
+                && position <= tokens.length
+                && tokens[(int) position - 1].equals(account.account().name());
+    }
+
+    /** True where the exporting account has signed that this one may import. */
+    private boolean isActivated(JsonObject export, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        Optional<Jwt> activation = account.activation(wanted.text("token"))
+                .filter(token -> token.is("activation")
+                        && token.subject().equals(account.account().name())
+                        && !token.isRevokedBy(export.object("revocations"))
+                        && exporting.isSignedBy(token.issuer())
+                        && token.nats().text("kind").equals(wanted.text("type"))
+                        && covers(token.nats().text("subject"), exported(wanted)));
+        activation.ifPresent(token -> noteChange(now < token.notBefore() ? token.notBefore() : token.expires()));
+        return activation.filter(token -> token.isValidAt(now)).isPresent();
+    }
+
+    /** An activation that never ends says 0. */
+    private void noteChange(long epochSeconds) {
+        if (epochSeconds > now) {
+            nextChange = Math.min(nextChange, epochSeconds);
+        }
+    }
+
+    private static boolean covers(String pattern, String subject) {
+        return Subject.isValid(pattern)
+                && Subject.isValid(subject)
+                && new Subject(pattern).covers(new Subject(subject));
+    }
+
+    /** The subject as the exporting account has it. The older form names a service by the importing account's subject. */
+    private static String exported(JsonObject wanted) {
+        boolean isOlder = wanted.text("local_subject").isEmpty()
+                && !wanted.text("to").isEmpty()
+                && wanted.text("type").equals("service");
+        return isOlder ? wanted.text("to") : wanted.text("subject");
+    }
+
+    /** The subject as the importing account has it. The older form gives a stream a prefix. */
+    private static String local(JsonObject wanted) {
+        if (!wanted.text("local_subject").isEmpty()) {
+            return wanted.text("local_subject");
+        }
+        boolean hasPrefix = !wanted.text("to").isEmpty() && !wanted.text("type").equals("service");
+        return (hasPrefix ? wanted.text("to") + "." : "") + wanted.text("subject");
+    }
+
+    private static Way stream(JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        return new Way(
+                exporting.account().name(),
+                wanted.text("subject"),
+                new SubjectImport(account.account().name(), mapper(wanted), null));
+    }
+
+    private static Way service(JwtAccount account, JwtAccount exporting, JsonObject wanted, JsonObject export) {
+
+        long threshold = export.number("response_threshold", 0);
+        Answers answers = new Answers(
+                !export.text("response_type").isEmpty()
+                        && !export.text("response_type").equals("Singleton"),
+                threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold));
+        return new Way(
+                account.account().name(),
+                pattern(local(wanted)),
+                new SubjectImport(exporting.account().name(), mapper(wanted), answers));
+    }
+
+    /** Their subject, whose wildcards name those of ours: {@code $2} in ours stands for their second one. */
+    private static String inOrderOf(String ours, String theirs) {
+        List<Integer> references = new ArrayList<>();
+        int plain = 0;
+        for (String token : ours.split("\\.", -1)) {
+            if (token.equals("*")) {
+                references.add(++plain);
+            } else if (token.matches("\\$[0-9]+")) {
+                references.add(Integer.parseInt(token.substring(1)));
+            }
+        }
+        StringBuilder result = new StringBuilder();
+        int wildcard = 0;
+        for (String token : theirs.split("\\.", -1)) {
+            boolean isWildcard = token.equals("*");
+            wildcard += isWildcard ? 1 : 0;
+            result.append(result.length() == 0 ? "" : ".")
+                    .append(isWildcard ? "$" + (references.indexOf(wildcard) + 1) : token);
+        }
+        return result.toString();
+    }
+}

@@ -1,0 +1,29 @@
+package io.tidemark.gateway.access.resolver;
+
+import io.tidemark.gateway.access.jwt.Jwt;
+import io.tidemark.gateway.access.jwt.JwtResolver;
+import java.util.Optional;
+
+/** Where a node keeps the accounts' JWTs that are pushed to it. Any thread. */
+public abstract sealed class JwtStore implements JwtResolver permits DirectoryJwtResolver, PushedJwtResolver {
+    /** What has become of a JWT. */
+    public enum Stored {
+        NEW,
+        SAME,
+        /** The one that is there was issued later, and stays. */
+        OUTDATED
+    }
+
+    /** Throws {@code RefusedException} or {@link java.io.UncheckedIOException}. */
+    abstract Stored store(Jwt jwt, String token);
+
+    static Stored compare(Jwt jwt, String token, Optional<String> present) {
+        if (present.equals(Optional.of(token.strip()))) {
+            return Stored.SAME;
+        }
+        boolean isOlder = present.flatMap(Jwt::read)
+                .filter(other -> other.issuedAt() > jwt.issuedAt())
+                .isPresent();
+        return isOlder ? Stored.OUTDATED : Stored.NEW;
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Where clients come in: a {@link io.tidemark.gateway.door.Door} is a listener with the stages that a connection passes before
- * its session begins, which is when the last stage says that the channel is active. TLS lives here. All of it runs on the
- * connection's event loop.
- */
-@NullMarked
-package io.tidemark.gateway.door;
-
-import org.jspecify.annotations.NullMarked;

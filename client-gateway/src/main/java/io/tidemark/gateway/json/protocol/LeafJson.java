@@ -1,0 +1,122 @@
+package io.tidemark.gateway.json.protocol;
+
+import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.json.JsonObject;
+import io.tidemark.gateway.wire.LeafHello;
+import io.tidemark.gateway.wire.LeafHello.Subjects;
+import io.tidemark.gateway.wire.ServerInfo;
+import io.tidemark.storage.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** What the two servers of a leaf node connection say of themselves. */
+public final class LeafJson {
+    /** Between servers: 3 means that traces of messages go on. */
+    private static final int PROTOCOL = 3;
+
+    private LeafJson() {}
+
+    /**
+     * INFO's argument: the first one, and with the account the one that answers CONNECT.
+     *
+     * @param urls where this cluster takes such connections
+     */
+    public static String info(ServerInfo info, List<String> urls, LeafHello.Bound bound) {
+        return Json.object(json -> {
+                    json.text("server_id", info.identity().serverId())
+                            .text("server_name", info.identity().serverName())
+                            .text("version", info.identity().version())
+                            .number("proto", PROTOCOL)
+                            .text("go", info.identity().runtime())
+                            .text("host", info.listening().host())
+                            .number("port", info.listening().port())
+                            .flag("headers", true)
+                            .flag("auth_required", true)
+                            .flagIfAny(
+                                    "tls_required", info.security().transport().tlsRequired())
+                            .flagIfAny("tls_verify", info.security().transport().tlsVerify())
+                            .number("max_payload", info.maxPayload())
+                            .flagIfAny("jetstream", info.cluster().jetStream())
+                            .number("client_id", info.client().id())
+                            .textIfAny("nonce", info.security().nonce())
+                            .textIfAny("cluster", info.cluster().name())
+                            .textIfAny("domain", info.cluster().domain())
+                            .flag("info_on_connect", true)
+                            .texts("leafnode_urls", urls)
+                            .number("api_lvl", ServerInfo.API_LEVEL);
+                    if (!bound.account().isEmpty()) {
+                        json.flag("connect_info", true).text("remote_account", bound.account());
+                        subjects(json, "import", bound.receives());
+                        subjects(json, "export", bound.sends());
+                    }
+                })
+                .utf8();
+    }
+
+    private static void subjects(Json json, String name, Subjects subjects) {
+        if (!subjects.allow().isEmpty() || !subjects.deny().isEmpty()) {
+            json.object(
+                    name, lists -> lists.textsIfAny("allow", subjects.allow()).textsIfAny("deny", subjects.deny()));
+        }
+    }
+
+    /**
+     * CONNECT's argument where this node is the leaf.
+     *
+     * @param denied subjects that this node doesn't want
+     * @param login writes who it is
+     */
+    public static String connect(ServerInfo info, String account, List<String> denied, Consumer<Json> login) {
+        return Json.object(json -> {
+                    login.accept(json);
+                    json.text("version", info.identity().version())
+                            .text("server_id", info.identity().serverId())
+                            .textIfAny("domain", info.cluster().domain())
+                            .text("name", info.identity().serverName())
+                            .textIfAny("cluster", info.cluster().name())
+                            .flag("headers", true)
+                            .flagIfAny("jetstream", info.cluster().jetStream())
+                            .textsIfAny("deny_pub", denied)
+                            .text("remote_account", account)
+                            .number("protocol", PROTOCOL);
+                })
+                .utf8();
+    }
+
+    /** What CONNECT or INFO says; empty where that isn't a JSON object. */
+    public static Optional<LeafHello> read(Bytes text) {
+        return JsonObject.read(text.toArray())
+                .map(json -> new LeafHello(
+                        json.text("server_name").isEmpty() ? json.text("name") : json.text("server_name"),
+                        json.text("cluster"),
+                        json.text("domain"),
+                        json.flag("is_hub"),
+                        json.text("lang"),
+                        json.text("nonce"),
+                        json.flag("tls_required"),
+                        json.flag("info_on_connect"),
+                        json.flag("connect_info"),
+                        json.fields().containsKey("leafnode_urls"),
+                        json.texts("deny_pub"),
+                        new LeafHello.Bound(
+                                json.text("remote_account"),
+                                subjects(json.object("import")),
+                                subjects(json.object("export")))));
+    }
+
+    /** What of a leaf's CONNECT a client's would say, too. */
+    public static Bytes credentials(Bytes connect) {
+        JsonObject said = JsonObject.read(connect.toArray()).orElse(JsonObject.EMPTY);
+        return Json.object(json -> {
+            json.flag("verbose", false).flag("pedantic", false).flag("headers", true);
+            for (String name : List.of("user", "pass", "auth_token", "jwt", "nkey", "sig", "name", "version")) {
+                json.textIfAny(name, said.text(name));
+            }
+        });
+    }
+
+    private static Subjects subjects(JsonObject json) {
+        return new Subjects(json.texts("allow"), json.texts("deny"));
+    }
+}

@@ -1,0 +1,80 @@
+package io.tidemark.gateway.listener;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Trusts every certificate that the authorities have signed, whatever name is in it: nodes are reached at addresses that they
+ * tell each other. Pinned keys, the TLS version and the cipher suites are checked here too, because gRPC sets its own on an engine.
+ */
+final class AuthorityTrustCheck extends X509ExtendedTrustManager {
+    private final X509TrustManager authorities;
+    private final TlsSettings settings;
+
+    AuthorityTrustCheck(X509TrustManager authorities, TlsSettings settings) {
+        this.settings = settings;
+        this.authorities = authorities;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+        authorities.checkClientTrusted(chain, kind);
+        checkPinned(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+        authorities.checkServerTrusted(chain, kind);
+        checkPinned(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
+        checkClientTrusted(chain, kind);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
+        checkServerTrusted(chain, kind);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
+        checkClientTrusted(chain, kind);
+        check(engine.getHandshakeSession());
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
+        checkServerTrusted(chain, kind);
+        check(engine.getHandshakeSession());
+    }
+
+    private void checkPinned(X509Certificate[] chain) throws CertificateException {
+        if (!Tls.accepts(settings, List.of(chain))) {
+            throw new CertificateException("the other node's key isn't in pinned_certs");
+        }
+    }
+
+    private void check(SSLSession session) throws CertificateException {
+        boolean isAllowed = session.getProtocol().equals("TLSv1.3")
+                || (settings.minVersion() == TlsSettings.Version.TLS_1_2
+                        && (settings.cipherSuites().isEmpty()
+                                || settings.cipherSuites().contains(session.getCipherSuite())));
+        if (!isAllowed) {
+            throw new CertificateException("min_version or cipher_suites forbid " + session.getProtocol() + " with "
+                    + session.getCipherSuite());
+        }
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.getAcceptedIssuers();
+    }
+}

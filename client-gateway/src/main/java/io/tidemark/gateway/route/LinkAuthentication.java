@@ -1,0 +1,213 @@
+package io.tidemark.gateway.route;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.tidemark.raft.ClusterSecret;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens links only between nodes that share the cluster's {@link ClusterSecret}. The proofs travel in the headers of calls, so
+ * that a node reads nothing of another one before: a first call without content brings the accepting node's nonce and proof,
+ * the link's own call the dialling node's.
+ *
+ * <p>The accepting node keeps nothing in between: its nonce holds the time, and a code over that, the other's nonce and the
+ * connection, under a key that was drawn at its start.
+ */
+final class LinkAuthentication implements ServerInterceptor {
+    static final String REFUSED = "the nodes don't share cluster.name and cluster.authorization";
+
+    private static final Metadata.Key<byte[]> DIALLING_NONCE = key("tidemark-dialling-nonce");
+    private static final Metadata.Key<byte[]> ACCEPTING_NONCE = key("tidemark-accepting-nonce");
+    private static final Metadata.Key<byte[]> PROOFS = key("tidemark-proofs");
+    private static final Metadata.Key<byte[]> ANSWER = key("tidemark-answer");
+
+    /** Between the two calls. */
+    private static final long TIMEOUT_SECONDS = 5;
+
+    static final MethodDescriptor<byte[], byte[]> GREET = MethodDescriptor.<byte[], byte[]>newBuilder()
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .setFullMethodName(MethodDescriptor.generateFullMethodName("tidemark.route", "Greet"))
+            .setRequestMarshaller(new Nothing())
+            .setResponseMarshaller(new Nothing())
+            .build();
+
+    private final ClusterSecret secret;
+    private final ClusterSecret own = ClusterSecret.drawn();
+
+    LinkAuthentication(ClusterSecret secret) {
+        this.secret = secret;
+    }
+
+    // ---- the accepting side
+
+    /** Answers {@link #GREET}. */
+    ServerCall.Listener<byte[]> greet(ServerCall<byte[], byte[]> call, Metadata headers) {
+        byte[] theirs = headers.get(DIALLING_NONCE);
+        if (theirs == null || theirs.length != ClusterSecret.NONCE_BYTES) {
+            call.close(Status.UNAUTHENTICATED.withDescription("no nonce"), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        byte[] nonce = nonce(System.nanoTime(), theirs, call);
+        Metadata answer = new Metadata();
+        answer.put(ACCEPTING_NONCE, nonce);
+        answer.put(PROOFS, secret.acceptingProofs(theirs, nonce));
+        call.sendHeaders(answer);
+        call.close(Status.OK, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (call.getMethodDescriptor().getFullMethodName().equals(GREET.getFullMethodName())
+                || isProved(call, headers)) {
+            return next.startCall(call, headers);
+        }
+        call.close(Status.UNAUTHENTICATED.withDescription(REFUSED), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private boolean isProved(ServerCall<?, ?> call, Metadata headers) {
+        byte[] theirs = headers.get(DIALLING_NONCE);
+        byte[] nonce = headers.get(ACCEPTING_NONCE);
+        byte[] answer = headers.get(ANSWER);
+        if (theirs == null || nonce == null || answer == null || nonce.length != ClusterSecret.NONCE_BYTES) {
+            return false;
+        }
+        long atNanos = ByteBuffer.wrap(nonce).getLong();
+        return System.nanoTime() - atNanos < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)
+                && Arrays.equals(nonce, nonce(atNanos, theirs, call))
+                && secret.isProved(theirs, nonce, answer);
+    }
+
+    private byte[] nonce(long atNanos, byte[] theirs, ServerCall<?, ?> call) {
+        byte[] connection = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+                .getBytes(StandardCharsets.UTF_8);
+        byte[] time = ByteBuffer.allocate(Long.BYTES).putLong(atNanos).array();
+        byte[] code = own.acceptingProofs(
+                theirs,
+                ByteBuffer.allocate(time.length + connection.length)
+                        .put(time)
+                        .put(connection)
+                        .array());
+        return ByteBuffer.allocate(ClusterSecret.NONCE_BYTES)
+                .put(time)
+                .put(code, 0, ClusterSecret.NONCE_BYTES - time.length)
+                .array();
+    }
+
+    // ---- the dialling side
+
+    /** Thrown where the other node doesn't know the secret. */
+    static final class StrangerException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        StrangerException() {
+            super(REFUSED, null, false, false);
+        }
+    }
+
+    /** Why a link's call ended, where that was before the other node had answered it. */
+    static RuntimeException failure(Status status) {
+        return REFUSED.equals(status.getDescription()) ? new StrangerException() : status.asRuntimeException();
+    }
+
+    ClientInterceptor dialling() {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {
+                return channel.newCall(method, options.withCallCredentials(new Proving(channel)));
+            }
+        };
+    }
+
+    /** Asks the other node for its proof before the link's call leaves with this one's. */
+    private final class Proving extends CallCredentials {
+        private final Channel channel;
+
+        Proving(Channel channel) {
+            this.channel = channel;
+        }
+
+        @Override
+        public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier link) {
+            byte[] nonce = ClusterSecret.nonce();
+            Metadata headers = new Metadata();
+            headers.put(DIALLING_NONCE, nonce);
+            ClientCall<byte[], byte[]> hello =
+                    channel.newCall(GREET, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            hello.start(
+                    new ClientCall.Listener<>() {
+                        private boolean answered;
+
+                        @Override
+                        public void onHeaders(Metadata theirs) {
+                            answered = true;
+                            Optional<Metadata> proof = prove(nonce, theirs);
+                            proof.ifPresentOrElse(
+                                    link::apply, () -> link.fail(Status.UNAUTHENTICATED.withDescription(REFUSED)));
+                        }
+
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            if (!answered) {
+                                link.fail(status.isOk() ? Status.UNAUTHENTICATED : status);
+                            }
+                        }
+                    },
+                    headers);
+            hello.request(1);
+            hello.halfClose();
+        }
+
+        private Optional<Metadata> prove(byte[] nonce, Metadata theirs) {
+            byte[] theirNonce = theirs.get(ACCEPTING_NONCE);
+            byte[] proofs = theirs.get(PROOFS);
+            if (theirNonce == null || proofs == null) {
+                return Optional.empty();
+            }
+            return secret.answer(nonce, theirNonce, proofs).map(answer -> {
+                Metadata headers = new Metadata();
+                headers.put(DIALLING_NONCE, nonce);
+                headers.put(ACCEPTING_NONCE, theirNonce);
+                headers.put(ANSWER, answer);
+                return headers;
+            });
+        }
+    }
+
+    private static Metadata.Key<byte[]> key(String name) {
+        return Metadata.Key.of(name + Metadata.BINARY_HEADER_SUFFIX, Metadata.BINARY_BYTE_MARSHALLER);
+    }
+
+    /** Greetings have no content. */
+    private static final class Nothing implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] value) {
+            return new ByteArrayInputStream(value);
+        }
+
+        @Override
+        public byte[] parse(InputStream stream) {
+            return new byte[0];
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.tidemark.gateway.route;
+
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.meta.bootstrap.Announcement.Standing;
+import io.tidemark.raft.PeerId;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Says which nodes may link to this one. Any thread. */
+final class LinkPolicy {
+    private final String clusterName;
+    private final LinkTable links;
+    private volatile Function<Announcement, Optional<String>> admission = theirs -> Optional.empty();
+
+    LinkPolicy(String clusterName, LinkTable links) {
+        this.clusterName = clusterName;
+        this.links = links;
+    }
+
+    /** Is asked, too, for a reason to refuse a node. */
+    void admission(Function<Announcement, Optional<String>> judge) {
+        admission = judge;
+    }
+
+    /** Null where the node may stay; else why not. */
+    @Nullable
+    String judge(String theirClusterName, Announcement theirs) {
+        if (!theirClusterName.equals(clusterName)) {
+            return "cluster name " + theirClusterName + " isn't " + clusterName;
+        }
+        Announcement mine = links.mine();
+        if (mine != null && !theirs.levels().overlaps(mine.levels())) {
+            return "node " + theirs.id().node() + " speaks " + theirs.levels() + ", node "
+                    + mine.id().node() + " " + mine.levels() + ": stop all nodes, and start the new build on each";
+        }
+        if (mine != null
+                && mine.standing() == Standing.MEMBER
+                && theirs.standing() == Standing.MEMBER
+                && !mayBeOne(mine, theirs)) {
+            return "cluster " + theirs.clusterId() + " isn't " + mine.clusterId();
+        }
+        return links.isNameTaken(theirs, LinkMaintainer::isAlive)
+                ? nameTaken(theirs.id())
+                : admission.apply(theirs).orElse(null);
+    }
+
+    private static String nameTaken(PeerId id) {
+        return "a node " + id.node()
+                + " runs already, and this isn't its process. Give this one another server_name and a"
+                + " store directory of its own, or stop the other first";
+    }
+
+    /** False where the two belong to different clusters. */
+    static boolean mayBeOne(Announcement one, Announcement other) {
+        return one.clusterId().isEmpty()
+                || other.clusterId().isEmpty()
+                || one.clusterId().equals(other.clusterId());
+    }
+}

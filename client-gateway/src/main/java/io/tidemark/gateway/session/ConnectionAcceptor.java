@@ -1,0 +1,329 @@
+package io.tidemark.gateway.session;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.tidemark.gateway.access.Authenticator;
+import io.tidemark.gateway.access.ConnectionType;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.listener.Sockets;
+import io.tidemark.gateway.memory.HeapBudget;
+import io.tidemark.gateway.publish.AppendBatcher;
+import io.tidemark.gateway.publish.PubAcks;
+import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.session.limit.SessionSettings;
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.subject.RouteCache;
+import io.tidemark.gateway.subject.SubjectRouter;
+import io.tidemark.gateway.subject.interest.Links.Delivery;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.wire.ServerInfo;
+import io.tidemark.stream.StreamClient;
+import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Accepts clients and runs their event loops. Started and closed by one thread. */
+public final class ConnectionAcceptor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
+    private static final int ROOM_CHECK_MILLIS = 20;
+    private static final int WRITE_HIGH_WATER = 128 << 10;
+    private static final int LINK_CHECK_MILLIS = 500;
+    private static final int LINK_TIMEOUT_MILLIS = 5000;
+
+    private final EventLoopGroup group;
+    private final Map<EventExecutor, GatewayLoop> loops = new HashMap<>();
+    private final List<GatewayLoop> byNumber = new ArrayList<>();
+    private final SessionSetup setup;
+    private final List<AtomicReference<BoundListener>> boundListeners = new ArrayList<>();
+    private final List<Channel> accepting = new ArrayList<>();
+    private final Map<Session, CompletableFuture<Void>> drains = new ConcurrentHashMap<>();
+    private final AtomicBoolean isMakingRoom = new AtomicBoolean();
+
+    /** Starts the event loops; nothing is accepted yet. */
+    public ConnectionAcceptor(
+            int eventLoops,
+            SessionSettings settings,
+            SubjectRouter router,
+            Sessions sessions,
+            SessionListener listener,
+            HeapBudget memory) {
+        LongSupplier nanoTime = System::nanoTime;
+        this.setup =
+                new SessionSetup(settings, router, sessions, listener, memory, nanoTime, System::currentTimeMillis);
+        this.group = Sockets.loops(eventLoops, new DefaultThreadFactory("gateway-loop", true));
+        for (EventExecutor executor : group) {
+            GatewayLoop loop = new GatewayLoop(byNumber.size(), (EventLoop) executor, router);
+            loops.put(executor, loop);
+            byNumber.add(loop);
+        }
+        memory.whenExceeded(this::closeFullest);
+    }
+
+    /** One at a time: whoever holds most is too slow for this node, and the others stay. */
+    private void closeFullest() {
+        if (isMakingRoom.compareAndSet(false, true)) {
+            group.execute(() -> {
+                if (!setup.memory().isExceeded()) {
+                    isMakingRoom.set(false);
+                } else if (!setup.sessions().closeFullest(this::madeRoom)) {
+                    group.schedule(this::madeRoom, ROOM_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                }
+            });
+        }
+    }
+
+    private void madeRoom() {
+        isMakingRoom.set(false);
+        if (setup.memory().isExceeded()) {
+            closeFullest();
+        }
+    }
+
+    /** From here on messages can go into streams. {@code gateway} is the gateway's incarnation. */
+    public void streams(long gateway, StreamClient client, String domain) {
+        for (GatewayLoop loop : loops.values()) {
+            PubAcks acks = new PubAcks(setup.router(), domain);
+            AppendBatcher batcher = new AppendBatcher(
+                    gateway,
+                    loop.number(),
+                    client,
+                    loop,
+                    setup.router(),
+                    acks,
+                    setup.memory().frames());
+            loop.execute(() -> loop.batcher(batcher));
+        }
+    }
+
+    /** Publishes nobody's message to the streams that take its subject. Any thread. */
+    public void intoStreams(String account, Message message) {
+        anyLoop(message.subject().hashCode()).execute(() -> {
+            GatewayLoop loop = anyLoop(message.subject().hashCode());
+            RouteCache cache = loop.cacheFor(account);
+            loop.append(setup.router().streams(cache, message.subject()), cache, message, () -> {});
+        });
+    }
+
+    /**
+     * Gives the streams and services here what a client of a node without a store has for them. Any thread; what one thread
+     * brings of an account stays in order.
+     *
+     * @return false where the client should slow down
+     */
+    public boolean relayed(Delivery delivery) {
+        return anyLoop(delivery.account().hashCode()).relayed(delivery);
+    }
+
+    /** Sends an operation to a stream, behind what the event loop's clients published to it. Any thread. */
+    public CompletableFuture<FrameOutcome> submit(int number, int stream, FrameOperation operation) {
+        GatewayLoop loop = byNumber.get(number);
+        if (loop.eventLoop().inEventLoop()) {
+            return loop.submit(stream, operation);
+        }
+        return CompletableFuture.supplyAsync(() -> loop.submit(stream, operation), loop::execute)
+                .thenCompose(outcome -> outcome);
+    }
+
+    private GatewayLoop anyLoop(int seed) {
+        return byNumber.get(Math.floorMod(seed, byNumber.size()));
+    }
+
+    /**
+     * Opens a door.
+     *
+     * @param advertise host and port that INFO shows; an empty host and port 0 stand for the door's own
+     */
+    public BoundListener open(ListenerConfig door, ServerInfo.Listening advertise) {
+        AtomicReference<BoundListener> boundListener = new AtomicReference<>(new BoundListener(door, 0, advertise));
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(group)
+                .channel(Sockets.listening())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new io.netty.channel.WriteBufferWaterMark(WRITE_HIGH_WATER / 2, WRITE_HIGH_WATER))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        BoundListener now = Objects.requireNonNull(boundListener.get());
+                        now.listener().addStages(channel.pipeline());
+                        channel.pipeline()
+                                .addLast(
+                                        now.listener().type() == ConnectionType.LEAFNODE
+                                                ? new InboundLeafSession(channel, loopOf(channel), setup, now)
+                                                : new ClientSession(channel, loopOf(channel), setup, now));
+                    }
+                });
+        Channel open = bootstrap
+                .bind(door.host(), Math.max(0, door.port()))
+                .syncUninterruptibly()
+                .channel();
+        int port = ((InetSocketAddress) open.localAddress()).getPort();
+        BoundListener result = new BoundListener(door, port, advertise).shownAt(advertise);
+        boundListener.set(result);
+        boundListeners.add(boundListener);
+        accepting.add(open);
+        return result;
+    }
+
+    /** Changes the address that INFO shows for a door; doors are numbered as they were opened, from 0. */
+    public BoundListener advertise(int door, ServerInfo.Listening address) {
+        return boundListeners.get(door).updateAndGet(boundListener -> boundListener.shownAt(address));
+    }
+
+    /**
+     * Links this node to hubs, for as long as the listener is open.
+     *
+     * @param isChosen whether this node of its cluster shall hold the links now; asked on event loops
+     */
+    public void link(List<LeafRemote> remotes, BooleanSupplier isChosen) {
+        for (LeafRemote remote : remotes) {
+            GatewayLoop loop = anyLoop(remote.hashCode());
+            HubLink link =
+                    new HubLink(remote, isChosen, (address, handshake) -> handshake(loop, address, handshake), loop);
+            loop.eventLoop().scheduleWithFixedDelay(link::check, 0, LINK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private CompletableFuture<Channel> handshake(GatewayLoop loop, InetSocketAddress address, LeafHandshake handshake) {
+        ListenerConfig door = new ListenerConfig("", 0, null, false, null, true);
+        BoundListener boundListener = new BoundListener(door, 0, new ServerInfo.Listening("", 0));
+        CompletableFuture<Channel> opened = new CompletableFuture<>();
+        new Bootstrap()
+                .group(loop.eventLoop())
+                .channel(Sockets.dialling())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, LINK_TIMEOUT_MILLIS)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline()
+                                .addLast(new OutboundLeafSession(channel, loop, setup, boundListener, handshake));
+                    }
+                })
+                .connect(address)
+                .addListener((ChannelFuture done) -> {
+                    if (done.isSuccess()) {
+                        opened.complete(done.channel());
+                    } else {
+                        opened.completeExceptionally(done.cause());
+                    }
+                });
+        return opened;
+    }
+
+    /**
+     * From here on these settings hold, also for those who are there.
+     *
+     * @param listeners in the order in which they were opened
+     */
+    public void apply(SessionSettings settings, List<ListenerConfig> listeners) {
+        boolean reauthenticates = settings.authenticator() != setup.authenticator();
+        for (int i = 0; i < listeners.size(); i++) {
+            ListenerConfig door = listeners.get(i);
+            reauthenticates |= door.mapsToUser()
+                    != Objects.requireNonNull(boundListeners.get(i).get())
+                            .listener()
+                            .mapsToUser();
+            boundListeners
+                    .get(i)
+                    .updateAndGet(
+                            boundListener -> new BoundListener(door, boundListener.port(), boundListener.listening()));
+        }
+        setup.settings(settings);
+        List<Session> all = List.copyOf(setup.sessions().all());
+        int clients = (int) all.stream().filter(ClientSession.class::isInstance).count();
+        int surplus = Math.max(0, clients - settings.limits().maxConnections());
+        if (surplus > 0) {
+            LOG.info("Closed {} connections to fall within max_connections", surplus);
+        }
+        all.subList(0, surplus).forEach(Session::tooMany);
+        for (Session session : all.subList(surplus, all.size())) {
+            session.settingsChanged(reauthenticates);
+            listeners.stream()
+                    .filter(session::cameThrough)
+                    .forEach(door -> door.checkPins(session.channel(), () -> {
+                        LOG.info("{} - Certificate isn't pinned any more", session);
+                        session.close(CloseReason.TLS_HANDSHAKE);
+                    }));
+        }
+    }
+
+    /** The authenticator that new clients meet. */
+    public Authenticator authenticator() {
+        return setup.authenticator();
+    }
+
+    /** Looks whether the account's clients may stay. Any thread. */
+    public void accountChanged(String account) {
+        setup.sessions().all().stream()
+                .filter(session -> session.belongsTo(account))
+                .forEach(session -> session.settingsChanged(true));
+    }
+
+    private GatewayLoop loopOf(Channel channel) {
+        return Objects.requireNonNull(loops.get(channel.eventLoop()));
+    }
+
+    /** Accepts nobody else. */
+    public void stopAccepting() {
+        accepting.forEach(door -> door.close().syncUninterruptibly());
+    }
+
+    /** Closes sessions one by one over {@code millis}, after {@code graceMillis}. Returns at once. */
+    public void drain(long graceMillis, long millis) {
+        List<Session> left = List.copyOf(setup.sessions().all());
+        long step = left.isEmpty() ? 0 : Math.min(1000, millis / left.size());
+        long at = graceMillis;
+        for (Session session : left) {
+            group.next().schedule(() -> dismiss(session), at, TimeUnit.MILLISECONDS);
+            at += step;
+        }
+    }
+
+    private void dismiss(Session session) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        if (drains.putIfAbsent(session, over) == null) {
+            session.dismiss(() -> {
+                drains.remove(session);
+                over.complete(null);
+            });
+        }
+    }
+
+    /** Closes all connections and stops the event loops. */
+    @Override
+    public void close() {
+        stopAccepting();
+        setup.sessions().all().stream().filter(ClientSession.class::isInstance).forEach(this::dismiss);
+        CompletableFuture.allOf(drains.values().toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, ClientDrain.LONGEST.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        setup.sessions().all().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));
+        group.shutdownGracefully(50, 2000, TimeUnit.MILLISECONDS).syncUninterruptibly();
+    }
+}

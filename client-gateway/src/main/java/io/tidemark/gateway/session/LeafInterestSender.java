@@ -1,0 +1,125 @@
+package io.tidemark.gateway.session;
+
+import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.SessionOutput;
+import io.tidemark.gateway.subject.InterestView;
+import io.tidemark.gateway.subject.InterestView.Watch;
+import io.tidemark.gateway.wire.NatsEncoder;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the other side of a leaf node connection what its account listens to here. What has changed is noted, and looked at when
+ * its turn comes: however often it changes, the last state is told. Any thread.
+ */
+final class LeafInterestSender {
+    private static final int AT_ONCE = 1000;
+    private static final int BEFORE_A_MESSAGE = 10_000;
+    /** Beyond so many bytes, the other side has to read first. */
+    private static final long MAX_PENDING_BYTES = 4 << 20;
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final InterestView interest;
+    private final Predicate<String> isShared;
+    private final ProtocolWriter writer;
+    private final SessionOutput output;
+    private final GatewayLoop loop;
+    /** The first ones have waited longest. */
+    private final Set<Kind> changed = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    /** Guarded by this. */
+    private final Map<Kind, Integer> told = new HashMap<>();
+
+    private final Watch watch;
+    private volatile boolean isOver;
+
+    private record Kind(String subject, String queue) {}
+
+    /** Begins with all that there is. {@code isShared} is true for subjects that the other side may hear of. */
+    LeafInterestSender(
+            InterestView interest,
+            Predicate<String> isShared,
+            ProtocolWriter writer,
+            SessionOutput output,
+            GatewayLoop loop) {
+        this.interest = interest;
+        this.isShared = isShared;
+        this.writer = writer;
+        this.output = output;
+        this.loop = loop;
+        watch = interest.watch(this::changed);
+        interest.each(this::changed);
+    }
+
+    /** Any thread. */
+    private void changed(String subject, String queue) {
+        if (isShared.test(subject)) {
+            changed.add(new Kind(subject, queue));
+            if (isScheduled.compareAndSet(false, true)) {
+                loop.execute(this::tell);
+            }
+        }
+    }
+
+    private void tell() {
+        isScheduled.set(false);
+        boolean hasRoom = output.pendingBytes() <= MAX_PENDING_BYTES;
+        if (hasRoom) {
+            tell(AT_ONCE);
+        }
+        if (!changed.isEmpty() && !isOver && isScheduled.compareAndSet(false, true)) {
+            loop.schedule(this::tell, hasRoom ? 0 : PAUSE_NANOS);
+        }
+    }
+
+    /**
+     * Call before a message is sent: whoever answers it has to know that the publisher listens, which it may have begun just
+     * before. Any thread.
+     */
+    void catchUp() {
+        tell(BEFORE_A_MESSAGE);
+    }
+
+    private synchronized void tell(int atOnce) {
+        for (int i = 0; i < atOnce && !isOver; i++) {
+            // Before it is looked at: whoever changes it from now on notes it again.
+            Kind kind = takeChanged();
+            if (kind == null) {
+                return;
+            }
+            int count = interest.count(kind.subject(), kind.queue());
+            Integer before = count == 0 ? told.remove(kind) : told.put(kind, count);
+            if (count != (before == null ? 0 : before)) {
+                writer.say(out -> NatsEncoder.interest(out, kind.subject(), kind.queue(), count));
+            }
+        }
+    }
+
+    private @Nullable Kind takeChanged() {
+        synchronized (changed) {
+            Iterator<Kind> oldest = changed.iterator();
+            if (!oldest.hasNext()) {
+                return null;
+            }
+            Kind kind = oldest.next();
+            oldest.remove();
+            return kind;
+        }
+    }
+
+    /** Nothing is told any more. */
+    void end() {
+        isOver = true;
+        watch.close();
+    }
+}

@@ -1,8 +1,0 @@
-package io.tidemark.gateway.subject;
-
-/**
- * Subscriptions that a leaf node connection told of.
- *
- * @param count how many of them, at least 1
- */
-record LeafInterest(Leaf leaf, String queue, int count) implements Interest {}

@@ -1,0 +1,149 @@
+package io.tidemark.gateway.subject;
+
+import io.tidemark.gateway.subject.Deliveries.Asked;
+import io.tidemark.gateway.subject.InterestView.Watch;
+import io.tidemark.gateway.subject.SubjectRouter.Destination;
+import io.tidemark.gateway.subject.interest.Match;
+import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.interest.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The subscribers that a consumer reaches under a subject: in its own account, and in those that import the subject. Any thread. */
+final class PushSubscribers {
+    private final SubjectRouter router;
+    private final Deliveries deliveries;
+    private final Deliveries retries;
+    private final IntUnaryOperator random;
+
+    PushSubscribers(SubjectRouter router, Deliveries deliveries, IntUnaryOperator random) {
+        this.router = router;
+        this.deliveries = deliveries;
+        this.retries = deliveries.uncounted();
+        this.random = random;
+    }
+
+    /** Returns false where nobody got the message. {@code queues} are the queue groups that get it; null for all. */
+    boolean deliver(String account, String to, @Nullable List<String> queues, Message message) {
+        Match match = match(account, to);
+        boolean taken =
+                match.hasSubscribers() && deliveries.deliver(new Asked(account, to, message, queues, null, ""), match);
+        if (match.imports.length == 0) {
+            return taken;
+        }
+        for (Destination there : importers(match, to)) {
+            Message shown = message.subject().equals(to)
+                    ? new Message(there.subject(), message.reply(), message.headers(), message.payload())
+                    : message;
+            taken |= deliveries.deliver(
+                    new Asked(there.account(), there.subject(), shown, queues, null, ""),
+                    match(there.account(), there.subject()));
+        }
+        return taken;
+    }
+
+    /** Gives the account's plain subscribers a message that the caller keeps where none takes it: then it isn't lost. */
+    boolean offer(String account, String to, Message message) {
+        return retries.deliver(new Asked(account, to, message, List.of(), null, ""), match(account, to));
+    }
+
+    /** Whether a member of the queue group listens; any subscriber where {@code queue} is null. */
+    boolean isPresent(String account, String subject, @Nullable String queue) {
+        Match match = match(account, subject);
+        return listens(match, queue)
+                || importers(match, subject).stream()
+                        .anyMatch(there -> listens(match(there.account(), there.subject()), queue));
+    }
+
+    /**
+     * Whether the links to all nodes with subscribers take a consumer's next message, or its only subscriber does. One of
+     * several isn't waited for: it would hold up the others.
+     */
+    boolean hasRoom(String account, String subject) {
+        Match match = match(account, subject);
+        Subscription only = match.onlyPlain();
+        if (only != null && match.isPlainAndHere()) {
+            return only.receiver().hasRoom();
+        }
+        if (!router.links().isBusy()) {
+            return true;
+        }
+        return hasRoom(match)
+                && importers(match, subject).stream()
+                        .allMatch(there -> hasRoom(match(there.account(), there.subject())));
+    }
+
+    /** False where a subscriber is on another node, or may be: in an account that imports the subject. */
+    boolean staysHere(String account, String subject) {
+        Match match = match(account, subject);
+        return match.imports.length == 0 && match.nodes().findAny().isEmpty();
+    }
+
+    private boolean hasRoom(Match match) {
+        return match.nodes().allMatch(router.links()::hasRoomForConsumers);
+    }
+
+    private static boolean listens(Match match, @Nullable String queue) {
+        return queue == null ? match.hasSubscribers() : match.queue(queue) != null;
+    }
+
+    /** Calls {@code onChange} whenever {@link #isPresent} may have changed, until the result is closed. */
+    Watch watch(String account, String subject, Runnable onChange) {
+        ImportersWatch importers = new ImportersWatch(new Destination(account, subject), onChange);
+        Watch own = router.account(account).watch(subject, () -> {
+            importers.renew();
+            onChange.run();
+        });
+        importers.renew();
+        return () -> {
+            own.close();
+            importers.close();
+        };
+    }
+
+    private Match match(String account, String subject) {
+        return router.match(router.cacheHere(account), subject);
+    }
+
+    private List<Destination> importers(Match match, String subject) {
+        List<Destination> importers = new ArrayList<>(match.imports.length);
+        for (SubjectImport subjectImport : match.imports) {
+            if (subjectImport.answers() == null) {
+                importers.add(new Destination(
+                        subjectImport.account(), subjectImport.mapper().map(subject, random)));
+            }
+        }
+        return importers;
+    }
+
+    /** Watches an exported subject in the accounts that import it; imports come and go. */
+    private final class ImportersWatch {
+        private final Destination exported;
+        private final Runnable onChange;
+        private final List<Watch> watches = new ArrayList<>(0);
+        private boolean isClosed;
+
+        ImportersWatch(Destination exported, Runnable onChange) {
+            this.exported = exported;
+            this.onChange = onChange;
+        }
+
+        synchronized void renew() {
+            watches.forEach(Watch::close);
+            watches.clear();
+            if (!isClosed) {
+                for (Destination there : importers(match(exported.account(), exported.subject()), exported.subject())) {
+                    watches.add(router.account(there.account()).watch(there.subject(), onChange));
+                }
+            }
+        }
+
+        synchronized void close() {
+            isClosed = true;
+            renew();
+        }
+    }
+}

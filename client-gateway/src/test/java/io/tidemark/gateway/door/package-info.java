@@ -1,4 +1,0 @@
-@NullMarked
-package io.tidemark.gateway.door;
-
-import org.jspecify.annotations.NullMarked;

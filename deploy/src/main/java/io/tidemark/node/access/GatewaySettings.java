@@ -1,0 +1,216 @@
+package io.tidemark.node.access;
+
+import io.tidemark.gateway.GatewayConfig;
+import io.tidemark.gateway.GatewayConfig.ListenerSpec;
+import io.tidemark.gateway.access.Account;
+import io.tidemark.gateway.access.AuthConfig;
+import io.tidemark.gateway.access.ConnectionType;
+import io.tidemark.gateway.access.SubjectPermissions;
+import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.listener.Tls;
+import io.tidemark.gateway.listener.TlsException;
+import io.tidemark.gateway.listener.TlsSettings;
+import io.tidemark.gateway.session.limit.SessionLimits;
+import io.tidemark.gateway.session.limit.SessionSettings;
+import io.tidemark.gateway.wire.ServerInfo;
+import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.process.NodeFacts;
+import io.tidemark.node.process.Version;
+import io.tidemark.stream.model.ApiLevel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The gateway's share of what the node was told. */
+public final class GatewaySettings {
+    private GatewaySettings() {}
+
+    /** Throws {@link TlsException} where a certificate can't be used. */
+    public static GatewayConfig of(NodeConfig config, NodeFacts facts, AccessControl access) {
+        NodeConfig.Cluster cluster = config.cluster();
+        return new GatewayConfig(
+                entrances(config),
+                GatewayConfig.DEFAULT_EVENT_LOOPS,
+                new ServerInfo.Identity(
+                        facts.serverId(),
+                        facts.serverName(),
+                        ApiLevel.SERVER_VERSION,
+                        Version.word(),
+                        "java" + Runtime.version().feature()),
+                facts.exchange().publicKey(),
+                cluster == null ? "" : cluster.name(),
+                config.jetStream().domain(),
+                config.jetStream().enabled(),
+                sessions(config, access));
+    }
+
+    /** What sessions are told, also later. */
+    public static SessionSettings sessions(NodeConfig config, AccessControl access) {
+        return new SessionSettings(limits(config), access.authenticator(config));
+    }
+
+    /** Where clients come in: the plain door first. Reads the certificates; throws {@link TlsException}. */
+    public static List<ListenerSpec> entrances(NodeConfig config) {
+        NodeConfig.Encryption encryption = config.encryption();
+        List<ListenerSpec> entrances = new ArrayList<>();
+        entrances.add(new ListenerSpec(
+                new ListenerConfig(
+                        config.client().host(),
+                        config.client().port(),
+                        tls(encryption.tls()),
+                        encryption.allowPlain(),
+                        null),
+                config.clientAdvertise()));
+        NodeConfig.WebSocket webSocket = config.webSocket();
+        if (webSocket != null) {
+            NodeConfig.Listen listen = webSocket.listen();
+            entrances.add(new ListenerSpec(
+                    new ListenerConfig(listen.host(), listen.port(), tls(webSocket.tls()), false, webSocket.settings()),
+                    webSocket.advertise()));
+        }
+        NodeConfig.LeafNodes leafNodes = config.leafNodes();
+        NodeConfig.Listen leafs = leafNodes == null ? null : leafNodes.listen();
+        if (leafNodes != null && leafs != null) {
+            entrances.add(new ListenerSpec(
+                    new ListenerConfig(leafs.host(), leafs.port(), tls(leafNodes.tls()), false, null, true),
+                    leafNodes.advertise()));
+        }
+        entrances.forEach(listener -> checkPort(listener.advertise()));
+        return entrances;
+    }
+
+    private static void checkPort(String advertise) {
+        if (advertise.contains(":") && !advertise.matches(".*:-?[0-9]{1,5}")) {
+            throw new ConfigException("the advertised address \"" + advertise + "\" has no valid port");
+        }
+    }
+
+    public static @Nullable Tls tls(@Nullable TlsSettings settings) {
+        return settings == null ? null : Tls.of(settings);
+    }
+
+    private static SessionLimits limits(NodeConfig config) {
+        NodeConfig.Limits limits = config.limits();
+        return new SessionLimits(
+                limits.maxControlLine(),
+                limits.maxPayload(),
+                limits.maxPending(),
+                limits.maxConnections(),
+                limits.maxSubscriptions(),
+                limits.maxSubTokens(),
+                limits.pingMax(),
+                new SessionLimits.Times(
+                        limits.pingInterval(),
+                        limits.writeDeadline(),
+                        config.authorization().timeout()));
+    }
+
+    /** The listeners that take the clients' users from certificates. */
+    static Set<ConnectionType> mappingCertificates(NodeConfig config) {
+        Map<ConnectionType, Optional<TlsSettings>> listeners = Map.of(
+                ConnectionType.STANDARD, Optional.ofNullable(config.encryption().tls()),
+                ConnectionType.WEBSOCKET,
+                        Optional.ofNullable(config.webSocket()).map(NodeConfig.WebSocket::tls),
+                ConnectionType.LEAFNODE,
+                        Optional.ofNullable(config.leafNodes())
+                                .filter(leafs -> leafs.users().isEmpty())
+                                .map(NodeConfig.LeafNodes::tls));
+        return listeners.keySet().stream()
+                .filter(type -> listeners
+                        .getOrDefault(type, Optional.empty())
+                        .filter(TlsSettings::mapToUser)
+                        .isPresent())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** @param mapping see {@link #mappingCertificates} */
+    static AuthConfig authorization(NodeConfig.Authorization authorization, Set<ConnectionType> mapping) {
+        Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
+        Map<String, AuthConfig.Login> nkeys = new LinkedHashMap<>();
+        for (NodeConfig.User user : authorization.users()) {
+            Set<ConnectionType> connections = connections(user);
+            boolean isMappable = !Collections.disjoint(connections, mapping);
+            (user.isKey() ? nkeys : logins)
+                    .put(user.name(), new AuthConfig.Login(user.password(), user(user), connections, isMappable));
+        }
+        return new AuthConfig(
+                logins,
+                nkeys,
+                authorization.token(),
+                authorization.noAuthUser(),
+                authorization.systemAccount(),
+                authorization.isDefaultAccountOpen(),
+                accounts(authorization));
+    }
+
+    /** The users of {@code leafnodes.authorization}. */
+    static AuthConfig leafNodes(NodeConfig.LeafNodes leafNodes, AuthConfig others) {
+        Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
+        for (NodeConfig.User user : leafNodes.users()) {
+            logins.put(user.name(), new AuthConfig.Login(user.password(), User.of(user.name(), user.account())));
+        }
+        return new AuthConfig(logins, Map.of(), "", "", others.systemAccount(), false, others.accounts());
+    }
+
+    /** The same, where a door has its own user, token or user without credentials. */
+    static AuthConfig only(NodeConfig.ListenerUsers users, AuthConfig others) {
+        if (users.user().isEmpty() && users.token().isEmpty()) {
+            return others.withNoAuthUser(users.noAuthUser());
+        }
+        User user = User.of(users.user(), AuthConfig.DEFAULT_ACCOUNT);
+        return new AuthConfig(
+                users.user().isEmpty() ? Map.of() : Map.of(users.user(), new AuthConfig.Login(users.password(), user)),
+                Map.of(),
+                users.token(),
+                users.noAuthUser(),
+                others.systemAccount(),
+                false,
+                others.accounts());
+    }
+
+    private static Map<String, Account> accounts(NodeConfig.Authorization authorization) {
+        Map<String, Account> accounts = new LinkedHashMap<>();
+        for (NodeConfig.Account account : authorization.accounts()) {
+            accounts.put(account.name(), new Account(account.name(), account.connections(), null));
+        }
+        return accounts;
+    }
+
+    /** The connection types that the user may use and that exist here; all of them where none is named. */
+    private static Set<ConnectionType> connections(NodeConfig.User user) {
+        Set<ConnectionType> types = EnumSet.allOf(ConnectionType.class);
+        if (!user.connections().isEmpty()) {
+            types.removeIf(type -> !user.connections().contains(type.name()));
+        }
+        return types;
+    }
+
+    private static User user(NodeConfig.User user) {
+        NodeConfig.Permissions permissions = user.permissions();
+        if (permissions == null) {
+            return User.of(user.name(), user.account());
+        }
+        NodeConfig.Responses responses = permissions.responses();
+        return new User(
+                user.name(),
+                user.account(),
+                rules(permissions.publish()),
+                rules(permissions.subscribe()),
+                responses == null ? null : new User.Responses(responses.max(), responses.expires()));
+    }
+
+    private static SubjectPermissions rules(NodeConfig.@Nullable SubjectPermission permission) {
+        return permission == null
+                ? new SubjectPermissions(null, List.of())
+                : new SubjectPermissions(permission.allow(), permission.deny());
+    }
+}

@@ -1,0 +1,69 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.gateway.access.Account;
+import io.tidemark.gateway.access.Account.StoreCaps;
+import io.tidemark.gateway.api.request.JetStreamAccounts;
+import io.tidemark.node.config.NodeConfig;
+import io.tidemark.stream.model.config.ServerLimits;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The accounts that the configuration names, with what they may store. Any thread. */
+public final class ConfiguredAccounts implements JetStreamAccounts {
+    private final ServerLimits server;
+    private final Function<String, Optional<Account>> signed;
+    private volatile NodeConfig.Authorization authorization;
+    private volatile Map<String, AccountLimits> limits;
+
+    /** {@code signed} knows the accounts that aren't configured here. */
+    ConfiguredAccounts(
+            NodeConfig.Authorization authorization, ServerLimits server, Function<String, Optional<Account>> signed) {
+        this.server = server;
+        this.signed = signed;
+        this.authorization = authorization;
+        this.limits = limits(authorization);
+    }
+
+    /** From here on there are these accounts. */
+    void update(NodeConfig.Authorization changed) {
+        limits = limits(changed);
+        authorization = changed;
+    }
+
+    private Map<String, AccountLimits> limits(NodeConfig.Authorization from) {
+        Map<String, AccountLimits> byName = new HashMap<>();
+        for (NodeConfig.Account account : from.jetStreamAccounts()) {
+            byName.put(account.name(), new AccountLimits(account.limits(), server, Map.of()));
+        }
+        return byName;
+    }
+
+    @Override
+    public @Nullable AccountLimits limits(String account) {
+        AccountLimits configured = limits.get(account);
+        if (configured != null) {
+            return configured;
+        }
+        StoreCaps caps = signed.apply(account).map(Account::store).orElse(null);
+        return caps == null ? null : new AccountLimits(caps.all(), server, caps.tiers());
+    }
+
+    @Override
+    public boolean isEnabled(String account) {
+        return limits.containsKey(account)
+                || signed.apply(account).map(Account::store).isPresent();
+    }
+
+    @Override
+    public boolean isKnown(String account) {
+        return signed.apply(account).isPresent();
+    }
+
+    @Override
+    public boolean isSystem(String account) {
+        return account.equals(authorization.systemAccount());
+    }
+}

@@ -1,0 +1,20 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.meta.MetaClient;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.raft.PeerId;
+import io.tidemark.stream.port.Placements;
+import java.util.List;
+
+/** Where the meta group wants streams to be, as of the newest image here. */
+record DesiredPlacements(MetaClient meta) implements Placements {
+    @Override
+    public List<PeerId> of(int stream) {
+        return meta.image().stream(stream).map(StreamAssignment::peers).orElse(List.of());
+    }
+
+    @Override
+    public boolean isDeleted(int stream) {
+        return meta.image().isDeleted(stream);
+    }
+}

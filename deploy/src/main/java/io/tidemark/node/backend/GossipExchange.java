@@ -1,0 +1,160 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.gateway.route.RouteService;
+import io.tidemark.gateway.route.Routes;
+import io.tidemark.gateway.session.limit.AccountConnections;
+import io.tidemark.meta.bootstrap.Announcement;
+import io.tidemark.storage.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the newest {@link NodeGossip} of each linked node. A node sends its own whenever that or its links change, and gets the
+ * others' as answers. Any thread.
+ */
+public final class GossipExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(GossipExchange.class);
+
+    /** Changes within this time leave as one bulletin. */
+    private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+    private static final Duration ANSWERED_WITHIN = Duration.ofMinutes(1);
+
+    /** How long a client waits for the other nodes to count again. */
+    private static final Duration RECOUNTED_WITHIN = Duration.ofSeconds(1);
+
+    private final String node;
+    private final String serverId;
+    private final Routes routes;
+    private final AccountConnections connections;
+    private final Runnable onChange;
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    /** Completed when the answers to the next bulletin are noted. */
+    private final AtomicReference<CompletableFuture<Void>> nextAnswers =
+            new AtomicReference<>(new CompletableFuture<>());
+
+    private final Map<String, NodeGossip> others = new ConcurrentHashMap<>();
+    private volatile String webSocket = "";
+    private volatile boolean isLeaving;
+    private long lastNumber;
+    private List<Set<?>> links = List.of();
+
+    /** {@code onChange} is called when the links or the other nodes' bulletins have changed. */
+    GossipExchange(String node, String serverId, Routes routes, AccountConnections connections, Runnable onChange) {
+        this.node = node;
+        this.serverId = serverId;
+        this.routes = routes;
+        this.connections = connections;
+        this.onChange = onChange;
+    }
+
+    /** Call it before the routes listen. */
+    void start() {
+        routes.serve(RouteService.Kind.BULLETIN, theirs -> {
+            take(List.of(theirs));
+            return CompletableFuture.completedFuture(own());
+        });
+        routes.watch(() -> {
+            take(List.of());
+            if (haveLinksChanged()) {
+                sendSoon();
+            }
+        });
+        connections.watch(this::sendSoon);
+        connections.recountBy(this::recount);
+    }
+
+    private CompletableFuture<Void> recount() {
+        CompletableFuture<Void> answered =
+                Objects.requireNonNull(nextAnswers.get()).copy();
+        sendSoon();
+        return answered.completeOnTimeout(null, RECOUNTED_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Routes also tell of each dial that has failed. */
+    private synchronized boolean haveLinksChanged() {
+        List<Set<?>> before = links;
+        links = List.of(Set.copyOf(routes.connected()), Set.copyOf(routes.present()));
+        return !links.equals(before);
+    }
+
+    /** Sets this node's {@link NodeGossip#webSocket}. */
+    void webSocketAt(String address) {
+        webSocket = address;
+        sendSoon();
+    }
+
+    /** This node's clients count no more at the other nodes, which they are about to move to. */
+    void leave() {
+        isLeaving = true;
+        send();
+    }
+
+    /** Empty where the node has sent no bulletin yet. */
+    public Optional<String> serverId(String other) {
+        return Optional.ofNullable(others.get(other)).map(NodeGossip::serverId);
+    }
+
+    /** host:port of the other nodes' WebSocket listeners. */
+    List<String> webSocketUrls() {
+        List<String> urls = new ArrayList<>();
+        for (Announcement other : routes.present()) {
+            NodeGossip said = others.get(other.id().node());
+            if (said != null && !said.webSocket().isEmpty()) {
+                urls.add(NodeAddresses.onHostOf(other.routeAddress(), said.webSocket()));
+            }
+        }
+        return urls;
+    }
+
+    private synchronized Bytes own() {
+        return new NodeGossip(node, serverId, ++lastNumber, webSocket, isLeaving ? Map.of() : connections.limitedHere())
+                .encode();
+    }
+
+    private void sendSoon() {
+        if (!isLeaving && isDue.compareAndSet(false, true)) {
+            SOON.execute(this::send);
+        }
+    }
+
+    private void send() {
+        isDue.set(false);
+        CompletableFuture<Void> answered = nextAnswers.getAndSet(new CompletableFuture<>());
+        routes.askAll(RouteService.Kind.BULLETIN, own(), ANSWERED_WITHIN)
+                .thenAccept(this::take)
+                .exceptionally(failure -> {
+                    LOG.error("can't process the other nodes' gossip", failure);
+                    return null;
+                })
+                .thenRun(() -> answered.complete(null));
+    }
+
+    /** Notes these bulletins, and forgets those of nodes without a link. */
+    private void take(List<Bytes> arrived) {
+        synchronized (this) {
+            arrived.stream().map(NodeGossip::decode).forEach(one -> others.merge(one.node(), one, NodeGossip::orNewer));
+            others.keySet().retainAll(routes.connected());
+            Map<String, Long> sums = new HashMap<>();
+            others.values()
+                    .forEach(one ->
+                            one.connections().forEach((account, count) -> sums.merge(account, count, Long::sum)));
+            connections.elsewhere(sums);
+        }
+        onChange.run();
+    }
+}

@@ -1,0 +1,14 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.raft.SnapshotTransport;
+import io.tidemark.raft.ratis.RatisConfig;
+import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.storage.Store;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Opens a node's Raft host. Tests supply a factory that puts faults between the host and its surroundings. */
+public interface HostFactory {
+    /** See {@link RatisHost#open}. */
+    RatisHost open(RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<SnapshotTransport> transfer);
+}

@@ -1,0 +1,42 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.gateway.json.Json;
+import io.tidemark.gateway.json.JsonObject;
+import io.tidemark.storage.Bytes;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * What a node tells the other nodes about itself and its clients.
+ *
+ * @param number rises with each bulletin of one server id
+ * @param webSocket host:port for WebSocket clients, or :port on the host of the node's routes; empty for none
+ * @param connections of the accounts that have a limit, as {@code AccountConnections} names them
+ */
+public record NodeGossip(String node, String serverId, long number, String webSocket, Map<String, Long> connections) {
+    public Bytes encode() {
+        return Json.object(json -> json.text("node", node)
+                .text("server_id", serverId)
+                .number("number", number)
+                .text("websocket", webSocket)
+                .numberMapIfAny("connections", connections));
+    }
+
+    public static NodeGossip decode(Bytes encoded) {
+        JsonObject json = JsonObject.read(encoded.toArray())
+                .orElseThrow(() -> new IllegalArgumentException("a node's bulletin isn't JSON"));
+        JsonObject counts = json.object("connections");
+        return new NodeGossip(
+                json.text("node"),
+                json.text("server_id"),
+                json.number("number", 0),
+                json.text("websocket"),
+                counts.names().stream()
+                        .collect(Collectors.toMap(account -> account, account -> counts.number(account, 0))));
+    }
+
+    /** The newer of two bulletins of a node: they come over two links, so {@code arrived} may be the older one. */
+    NodeGossip orNewer(NodeGossip arrived) {
+        return serverId.equals(arrived.serverId) && number > arrived.number ? this : arrived;
+    }
+}

@@ -1,0 +1,76 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.process.FatalErrors;
+import io.tidemark.raft.ClusterSecret;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.ReplicaExtent;
+import io.tidemark.raft.ratis.ClusterFacts;
+import io.tidemark.raft.ratis.RatisConfig;
+import io.tidemark.storage.Reads;
+import io.tidemark.stream.state.ReplicaExtents;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Where and as whom this node takes part in Raft groups, and what their host is told of the cluster. */
+record RaftSetup(StoreStack.Surroundings around, Supplier<MetaImage> images) implements ClusterFacts {
+    RatisConfig config(Path logs) {
+        NodeConfig.Cluster cluster = around.config().cluster();
+        PeerId self = around.identity().peer();
+        if (cluster == null) {
+            return new RatisConfig(
+                    logs,
+                    self,
+                    "127.0.0.1",
+                    0,
+                    "127.0.0.1",
+                    ClusterSecret.drawn(),
+                    null,
+                    StoreDirectory.tables(),
+                    this);
+        }
+        return new RatisConfig(
+                logs,
+                self,
+                cluster.listen().host(),
+                StoreStack.raftPort(cluster),
+                around.addresses().host(),
+                ClusterSecret.of(cluster.name(), cluster.credentials()),
+                Backend.tls(cluster),
+                StoreDirectory.tables(),
+                this);
+    }
+
+    @Override
+    public String clusterId() {
+        return around.identity().clusterId();
+    }
+
+    @Override
+    public boolean isOnlyHolder(GroupId group) {
+        List<PeerId> alone = List.of(around.identity().peer());
+        return images.get().streams().in(group).stream()
+                .findFirst()
+                .map(stream -> stream.replicas().holders().equals(alone))
+                .orElse(around.routes() == null);
+    }
+
+    @Override
+    public int featureLevel() {
+        return images.get().featureLevel();
+    }
+
+    @Override
+    public Map<Integer, ReplicaExtent> holdings(Reads content) {
+        return ReplicaExtents.of(content);
+    }
+
+    @Override
+    public void needsNewerBuild(String reason) {
+        FatalErrors.ofProcess().cannotGoOn(reason);
+    }
+}

@@ -1,0 +1,110 @@
+package io.tidemark.node.backend;
+
+import io.tidemark.meta.MetaGroup;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.raft.GroupId;
+import io.tidemark.raft.ratis.RatisHost;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whether this node's replicas can be counted on, so that the next node may be restarted. A replica that the node gets while
+ * it runs is well unless it fails: new streams and load don't make a node unhealthy. Any thread.
+ */
+public final class ReplicaHealth {
+    private final RatisHost host;
+    private final MetaGroup meta;
+
+    /** The groups that this node had a part in when it joined. */
+    private volatile Set<GroupId> awaited = Set.of();
+
+    ReplicaHealth(RatisHost host, MetaGroup meta) {
+        this.host = host;
+        this.meta = meta;
+    }
+
+    /** This node's image is as new as the leader's, for the first time since its start. */
+    void joined() {
+        awaited = carried().map(StreamAssignment::group).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** What is wrong with any of the replicas; empty where nothing is. */
+    public Optional<String> trouble() {
+        return Stream.concat(carried(), firstOfEachGroup().filter(this::isRetiring))
+                .filter(stream -> !stream.replicas().hasLostMajority() || hasFailed(stream)) // No restart helps it.
+                .flatMap(stream -> trouble(stream).stream())
+                .findFirst()
+                .or(() -> meta.group()
+                        .flatMap(group -> host.trouble(group.id()))
+                        .map(trouble -> "JetStream is not current: the metadata here " + trouble))
+                .or(() -> host.runs().isOutdated()
+                        ? Optional.of("JetStream is not current: this node runs on an older copy of its directory")
+                        : Optional.empty());
+    }
+
+    /** What is wrong with the replica of a stream that this node is a peer of, or {@linkplain #isRetiring still votes in}. */
+    public Optional<String> trouble(StreamAssignment stream) {
+        Optional<String> trouble;
+        if (hasFailed(stream)) {
+            trouble = Optional.of("has failed, or is being repaired");
+        } else if (isBehind(stream)) {
+            trouble = Optional.of("hasn't caught up with a leader yet");
+        } else {
+            trouble = stream.replicas().isRecovering(host.self()) && !isRetiring(stream)
+                    ? Optional.empty()
+                    : host.trouble(stream.group());
+        }
+        return trouble.map(cause -> "JetStream stream '" + stream.account() + " > "
+                + stream.config().name() + "' is not current: its replica here " + cause);
+    }
+
+    private boolean hasFailed(StreamAssignment stream) {
+        return isDamaged(stream)
+                || host.hasFailed(stream.group())
+                || stream.replicas().isUnderRepair(host.self());
+    }
+
+    /** Gives an older copy of the directory its votes back once it lacks nothing. Only behind {@link #joined}. */
+    void reviewOutdated() {
+        if (host.runs().isOutdated()
+                && meta.group().filter(group -> host.hasCaughtUp(group.id())).isPresent()
+                && carried().noneMatch(this::isBehind)
+                && firstOfEachGroup().noneMatch(this::isLeavingBehind)) {
+            host.runs().caughtUp();
+        }
+    }
+
+    private boolean isBehind(StreamAssignment stream) {
+        return awaited.contains(stream.group())
+                && !host.hasCaughtUp(stream.group())
+                && !stream.replicas().isRecovering(host.self())
+                && !stream.replicas().hasLostMajority()
+                && !isDamaged(stream);
+    }
+
+    /** A replica that is being moved away still votes. */
+    public boolean isRetiring(StreamAssignment stream) {
+        return stream.replicas().recovery().get(host.self()) == Recovery.RETIRING;
+    }
+
+    private boolean isLeavingBehind(StreamAssignment stream) {
+        return isRetiring(stream) && !host.hasCaughtUp(stream.group()) && !isDamaged(stream);
+    }
+
+    private boolean isDamaged(StreamAssignment stream) {
+        return host.damaged().containsKey(stream.group());
+    }
+
+    /** The first stream of each group that this node is a peer of. */
+    private Stream<StreamAssignment> carried() {
+        return firstOfEachGroup().filter(stream -> stream.peers().contains(host.self()));
+    }
+
+    private Stream<StreamAssignment> firstOfEachGroup() {
+        return meta.image().streams().groups().stream()
+                .map(group -> group.iterator().next());
+    }
+}

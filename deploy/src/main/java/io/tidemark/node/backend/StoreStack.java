@@ -1,0 +1,501 @@
+package io.tidemark.node.backend;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.tidemark.gateway.Gateway;
+import io.tidemark.gateway.OutboxReplies;
+import io.tidemark.gateway.api.ApiRouter;
+import io.tidemark.gateway.api.account.AccountReservations;
+import io.tidemark.gateway.api.account.AccountUsage;
+import io.tidemark.gateway.api.advisory.Advisories;
+import io.tidemark.gateway.api.advisory.LeaderAdvisories;
+import io.tidemark.gateway.api.advisory.LeaderChangeWatcher;
+import io.tidemark.gateway.api.advisory.ResourceAdvisories;
+import io.tidemark.gateway.api.request.ApiReplies;
+import io.tidemark.gateway.api.request.ApiServices;
+import io.tidemark.gateway.api.request.FreeStorage;
+import io.tidemark.gateway.api.request.RequestLimit;
+import io.tidemark.gateway.api.request.ServerIdentity;
+import io.tidemark.gateway.api.request.StatusLine;
+import io.tidemark.gateway.route.RouteService;
+import io.tidemark.gateway.route.Routes;
+import io.tidemark.gateway.sourcing.NamedStreams;
+import io.tidemark.gateway.sourcing.SourcingConsumers;
+import io.tidemark.meta.MetaGroup;
+import io.tidemark.meta.MetaLink;
+import io.tidemark.meta.bootstrap.Membership;
+import io.tidemark.meta.bootstrap.Neighbours;
+import io.tidemark.meta.bootstrap.NodeIdentity;
+import io.tidemark.meta.image.Capacity;
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.leader.PlacementPolicy;
+import io.tidemark.meta.leader.Takeover;
+import io.tidemark.meta.reconcile.Reconciler;
+import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.process.NodeFacts;
+import io.tidemark.raft.Group;
+import io.tidemark.raft.Leadership;
+import io.tidemark.raft.ratis.RatisHost;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.rocks.RocksStore;
+import io.tidemark.storage.runtime.DaemonThreads;
+import io.tidemark.storage.runtime.MemoryErrors;
+import io.tidemark.stream.FollowerReads;
+import io.tidemark.stream.GroupRuntime;
+import io.tidemark.stream.ReplicaUsage;
+import io.tidemark.stream.RoutedStreamClient;
+import io.tidemark.stream.StreamClient;
+import io.tidemark.stream.StreamGroups;
+import io.tidemark.stream.command.StreamCodec;
+import io.tidemark.stream.command.StreamRequest;
+import io.tidemark.stream.command.StreamResponse;
+import io.tidemark.stream.model.config.ServerLimits;
+import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.port.LeaderLink;
+import java.lang.management.ManagementFactory;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's store, the groups on it, and the loops that keep them as the meta group wants. Built whole by {@link #open}, set
+ * going by {@link #start}.
+ */
+public final class StoreStack implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreStack.class);
+    private static final int STREAM_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    /** What consumers' leaders may take to record how far they are. */
+    private static final Duration RETIREMENT = Duration.ofSeconds(2);
+
+    private static final int RAFT_PORT_DISTANCE = 1000;
+
+    private static final Duration HELD_WITHIN = Duration.ofSeconds(2);
+    /** For what one stream asks of another. */
+    private static final Duration OTHERS_DEADLINE = Duration.ofSeconds(5);
+
+    private final ScheduledExecutorService metaThread = MemoryErrors.reportingScheduler(DaemonThreads.numbered("meta"));
+    private final ScheduledExecutorService timer = MemoryErrors.reportingScheduler(DaemonThreads.numbered("timer"));
+    private final ExecutorService streamThreads =
+            Executors.newFixedThreadPool(STREAM_THREADS, DaemonThreads.numbered("streams"));
+    private volatile NodeConfig config;
+    private final ConfiguredAccounts accounts;
+    private final StoreDirectory directory;
+    private final RocksStore store;
+    private final RatisHost host;
+    private final ShutdownLeadershipTransfer handOver = new ShutdownLeadershipTransfer();
+    private final MetaGroup meta;
+    private final StreamGroups groups;
+    private final FollowerReads client;
+    private final ApiRouter api;
+    private final Membership membership;
+    private final Reconciler reconciler;
+    private final ReplicaHealth health;
+    private volatile boolean joined;
+
+    /**
+     * What a node's store is built for.
+     *
+     * @param routes null where the configuration has no cluster
+     */
+    record Surroundings(
+            NodeConfig config,
+            NodeFacts facts,
+            Gateway gateway,
+            NodeIdentity identity,
+            NodeAddresses addresses,
+            @Nullable Routes routes) {}
+
+    static StoreStack open(Surroundings around, HostFactory hosts) {
+        return new StoreStack(around, hosts);
+    }
+
+    private StoreStack(Surroundings around, HostFactory hosts) {
+        config = around.config();
+        accounts = new ConfiguredAccounts(config.authorization(), serverLimits(), around.gateway()::account);
+        Routes routes = around.routes();
+        Gateway gateway = around.gateway();
+        StandaloneNode alone = new StandaloneNode();
+        SecureRandom random = new SecureRandom();
+
+        directory = new StoreDirectory(config.jetStream().storeDirectory());
+        store = directory.open(routes != null);
+        host = hosts.open(
+                new RaftSetup(around, () -> meta().image()).config(directory.logs()),
+                store,
+                StoreStack::wallNanos,
+                () -> routes == null ? alone : routes);
+        LongSupplier wallNanos = host::nowNanos;
+        MetaLink metaLink = routes == null ? alone : routes.metaLink();
+        meta = new MetaGroup(
+                host,
+                metaLink,
+                metaThread,
+                random,
+                routes == null ? MetaGroup.Mode.STANDALONE : MetaGroup.Mode.CLUSTERED,
+                PlacementPolicy.of(
+                        Runtime.getRuntime().availableProcessors(),
+                        routes == null ? "" : config.jetStream().uniqueTag()));
+
+        meta.judgeAccountsBy(AccountReservations.of(accounts));
+        ServerIdentity server = new ServerIdentity(
+                around.facts().serverName(),
+                around.facts().serverId(),
+                config.client().host(),
+                clusterName(),
+                config.jetStream().domain());
+        OutboxReplies replies = new OutboxReplies(gateway.outbox());
+        Advisories advisories = new Advisories(replies, server, wallNanos);
+        AccountUsage stores = new AccountUsage(
+                accounts,
+                meta::image,
+                this::held,
+                routes == null
+                        ? account -> CompletableFuture.completedFuture(List.of())
+                        : account -> routes.askAll(RouteService.Kind.HELD, account, HELD_WITHIN),
+                System::nanoTime);
+        NamedStreams others = new NamedStreams(
+                meta::image, gateway.router(), config.jetStream().domain(), this::askLeader);
+        SourcingConsumers origins = new SourcingConsumers(
+                others, meta, serverLimits(), config.jetStream().domain());
+        meta.watch(origins::update);
+        GroupRuntime runtime = new GroupRuntime(
+                streamThreads,
+                timer,
+                System::nanoTime,
+                wallNanos,
+                random::nextLong,
+                gateway.outbox(),
+                advisories,
+                new InactiveConsumerRemoval(meta, advisories::consumerDeleted),
+                origins,
+                others);
+        groups = new StreamGroups(
+                runtime,
+                new StoreLimits(around.facts().maxMemory(), around.facts().maxStorage()),
+                host::isDiskFull,
+                stores);
+        LeaderLink leaderLink = routes == null ? alone : routes;
+        RoutedStreamClient routed =
+                new RoutedStreamClient(host.self(), groups, leaderLink, new DesiredPlacements(meta.client()), timer);
+        client = new FollowerReads(host.self().node(), routed, groups::followed, runtime);
+
+        RequestLimit requests = new RequestLimit(config.jetStream().maxRequests());
+        api = new ApiRouter(
+                new ApiServices(
+                        meta.client(),
+                        client,
+                        replies,
+                        accounts,
+                        server,
+                        wallNanos,
+                        directory.scratch(),
+                        (account, stream) ->
+                                new FreeStorage.Free(stores.room(account, stream), groups.room(stream.storage())),
+                        config.jetStream().strict()),
+                requests);
+        gateway.serve(api);
+        ResourceAdvisories shortages =
+                new ResourceAdvisories(advisories, config.authorization().systemAccount(), host::isDiskFull, requests);
+        long every = ResourceAdvisories.LOOK_EVERY.toNanos();
+        metaThread.scheduleWithFixedDelay(shortages::tick, every, every, TimeUnit.NANOSECONDS);
+        if (routes != null) {
+            serve(routes, stores);
+            tellOfLeaders(
+                    metaLink,
+                    new LeaderAdvisories(replies, server, config.authorization().systemAccount(), wallNanos));
+            routes.watch(() -> endPulls(routed.orphanedPulls(routes.connected()), replies));
+            routes.watch(() -> handOver.linked(routes.connected()));
+            routes.admit(node -> node.refusalAt(meta.image().featureLevel()).or(() -> meta.refuseLink(node.id())));
+            routes.watch(() -> routes.present().forEach(node -> host.reach(node.id(), node.raftAddress())));
+            meta.watch(image -> routes.members(routeAddresses(image)));
+        }
+        Neighbours neighbours = routes == null ? alone : routes;
+        membership = new Membership(
+                around.identity(), setup(around.addresses()), meta, host, neighbours, metaThread, random);
+        reconciler = new Reconciler(meta, host, metaLink, new HostedStreams(groups, meta), metaThread);
+        health = new ReplicaHealth(host, meta);
+        meta.handOvers().retireBy(group -> groups.retire(group, RETIREMENT));
+        DesiredStreams desired = new DesiredStreams(groups);
+        meta.watch(image -> {
+            gateway.streams().update(image);
+            desired.update(image);
+            stores.update(image);
+        });
+        neighbours.watch(reconciler::wake);
+    }
+
+    private void tellOfLeaders(MetaLink link, LeaderAdvisories advisories) {
+        LeaderChangeWatcher news = new LeaderChangeWatcher(
+                host.self(), id -> host.find(id).map(Group::status), link::isAlive, advisories, System::nanoTime);
+        meta.watch(news::update);
+        groups.watchLeaders((stream, leader) -> metaThread.execute(() -> news.leads(stream, leader == null)));
+        meta.watchLeadership(() -> meta.group().map(Group::status).ifPresent(news::metaLed));
+        long every = LeaderChangeWatcher.LOOK_EVERY.toNanos();
+        metaThread.scheduleWithFixedDelay(news::tick, every, every, TimeUnit.NANOSECONDS);
+    }
+
+    /** Tells clients of this node that the leaders at which their requests waited are gone. */
+    private void endPulls(List<StreamRequest.Pull> orphans, ApiReplies replies) {
+        for (StreamRequest.Pull pull : orphans) {
+            meta.image().stream(pull.stream())
+                    .ifPresent(stream -> replies.reply(
+                            stream.account(), pull.reply(), StatusLine.LEADERSHIP_CHANGE.headers(), Bytes.EMPTY));
+        }
+    }
+
+    private Map<String, String> routeAddresses(MetaImage image) {
+        Map<String, String> addresses = new HashMap<>();
+        image.nodes().values().stream()
+                .filter(node -> !node.name().equals(host.self().node())
+                        && !node.routeAddress().isEmpty())
+                .forEach(node -> addresses.put(node.name(), node.routeAddress()));
+        return addresses;
+    }
+
+    private Optional<ReplicaUsage> held(int stream) {
+        return groups.held(stream);
+    }
+
+    private void serve(Routes routes, AccountUsage stores) {
+        routes.serve(RouteService.Kind.META, meta::handle);
+        routes.serve(
+                RouteService.Kind.STREAM,
+                request -> groups.handle(StreamCodec.decodeRequest(request)).thenApply(StreamCodec::encode));
+        routes.serve(RouteService.Kind.RANGE, host.donor()::answer);
+        routes.serve(
+                RouteService.Kind.HELD,
+                account -> CompletableFuture.supplyAsync(() -> stores.answer(account), streamThreads));
+    }
+
+    /** Enters the cluster, then hosts what the cluster wants here. */
+    void start() {
+        membership.start().whenComplete((done, failure) -> {
+            if (failure == null) {
+                reconciler.start();
+                awaitNewestImage();
+            } else {
+                LOG.error("this node can't take part in its cluster: {}", failure.toString());
+            }
+        });
+    }
+
+    /** What this node remembers may be old: it has joined once its image is as new as the leader's. */
+    private void awaitNewestImage() {
+        meta.caughtUp().whenComplete((revision, failure) -> {
+            if (failure == null) {
+                health.joined();
+                joined = true;
+                metaThread.scheduleWithFixedDelay(health::reviewOutdated, 1, 1, TimeUnit.SECONDS);
+            } else if (!metaThread.isShutdown()) {
+                awaitNewestImage();
+            }
+        });
+    }
+
+    public ReplicaHealth health() {
+        return health;
+    }
+
+    public RatisHost host() {
+        return host;
+    }
+
+    public MetaGroup meta() {
+        return meta;
+    }
+
+    StreamClient client() {
+        return client;
+    }
+
+    ApiRouter api() {
+        return api;
+    }
+
+    /** True where this node has known all that exists, and the meta group has a leader. */
+    public boolean isLed() {
+        return joined && meta.leader() != null;
+    }
+
+    /** Completes, with the reason, when only a new start of the node helps. */
+    public CompletableFuture<String> needsRestart() {
+        return host.storeLost()
+                .thenApply(lost -> "The store takes nothing any more, though the disk does")
+                .applyToEither(membership.damaged().thenApply(found -> "The metadata is damaged"), reason -> reason);
+    }
+
+    /** What is wrong with the disk; empty where nothing is. */
+    public Optional<String> diskTrouble() {
+        if (host.isDiskFull()) {
+            return Optional.of("the disk is nearly full");
+        }
+        return store.isFailing() ? Optional.of("writes to the store fail") : Optional.empty();
+    }
+
+    /** What clients would miss now; empty where nothing is missing, or only other nodes can bring it. */
+    String missing() {
+        if (membership.isMember() && meta.group().isEmpty()) {
+            return "what this node remembers of its cluster";
+        }
+        if (!membership.hasQuorum()) {
+            return "";
+        }
+        if (!joined) {
+            return "the leader of the meta group";
+        }
+        List<String> leaderless = leaderless();
+        return leaderless.isEmpty()
+                ? ""
+                : "the leaders of " + leaderless.size() + " groups of streams, " + leaderless.get(0);
+    }
+
+    /** The first stream of each group whose replica here doesn't know a leader yet, without those that can't run. */
+    private List<String> leaderless() {
+        List<String> names = new ArrayList<>();
+        for (Collection<StreamAssignment> group : meta.image().streams().groups()) {
+            StreamAssignment stream = group.iterator().next();
+            boolean isExpected = stream.peers().contains(host.self())
+                    && !stream.replicas().isRecovering(host.self())
+                    && !stream.replicas().hasLostMajority()
+                    && !host.damaged().containsKey(stream.group());
+            if (isExpected && !hasLeader(host.find(stream.group()))) {
+                names.add(stream.config().name());
+            }
+        }
+        return names;
+    }
+
+    private static boolean hasLeader(Optional<Group<?, ?>> replica) {
+        Leadership known = replica.map(Group::leadership).orElse(null);
+        return known != null
+                && (known.isLeader() || known.role() == Leadership.Role.FOLLOWER && known.leader() != null);
+    }
+
+    /**
+     * Ends the service of consumers, while their clients can still be told, records how far they are, and gives away what this
+     * node leads.
+     */
+    void leave() {
+        CompletableFuture.allOf(client.leave(RETIREMENT), groups.retire(RETIREMENT))
+                .join();
+        handOver.of(host);
+    }
+
+    /** Ends this node's part in all groups. What other nodes still ask is refused. */
+    public void stop() {
+        reconciler.stop();
+        membership.stop();
+        host.close();
+    }
+
+    /** Behind {@link #stop}, once no other node can ask anything. */
+    @Override
+    public void close() {
+        for (ExecutorService executor : List.of(metaThread, timer, streamThreads)) {
+            executor.shutdownNow();
+        }
+        try {
+            store.close();
+        } finally {
+            if (store.isDamaged() && isReplaceable()) {
+                directory.setAside("a compaction has met damaged bytes");
+            }
+        }
+    }
+
+    /** Whether other nodes hold all that this one does. A damaged store with the only copy of a stream stays: it can be read. */
+    private boolean isReplaceable() {
+        return joined && Takeover.isDispensable(meta.image(), host.self());
+    }
+
+    private Membership.Setup setup(NodeAddresses addresses) {
+        NodeConfig.Cluster cluster = config.cluster();
+        return new Membership.Setup(
+                cluster != null,
+                cluster == null ? 0 : cluster.routes().size(),
+                cluster == null ? Set.of() : Set.copyOf(cluster.initialMembers()),
+                addresses.route(),
+                addresses.clients(config, config.client().port()),
+                Backend.FEATURE_LEVEL,
+                configuredLimits(),
+                config.jetStream().tags(),
+                capacity());
+    }
+
+    /** From here on there are these accounts, limits and tags. */
+    void reload(NodeConfig next, NodeFacts facts, NodeAddresses addresses) {
+        config = next;
+        accounts.update(next.authorization());
+        groups.limits(facts.storeLimits(next.jetStream()));
+        membership.reconfigure(setup(addresses));
+    }
+
+    public ConfiguredAccounts accounts() {
+        return accounts;
+    }
+
+    private ServerLimits serverLimits() {
+        NodeConfig.JetStream jetStream = config.jetStream();
+        return new ServerLimits(
+                Math.max(0, jetStream.maxAckPending()),
+                Math.max(0, jetStream.maxRequestBatch()),
+                jetStream.duplicateWindow().toNanos(),
+                clusterName(),
+                ServerLimits.AccountLimits.NONE);
+    }
+
+    /** What isn't configured depends on the machine, and changes. */
+    private StoreLimits configuredLimits() {
+        NodeConfig.JetStream jetStream = config.jetStream();
+        return new StoreLimits(
+                jetStream.maxMemory() < 0 ? Long.MAX_VALUE : jetStream.maxMemory(),
+                jetStream.maxFile() < 0 ? Long.MAX_VALUE : jetStream.maxFile());
+    }
+
+    private String clusterName() {
+        NodeConfig.Cluster cluster = config.cluster();
+        return cluster == null ? "" : cluster.name();
+    }
+
+    private static Capacity capacity() {
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : -1;
+        Runtime runtime = Runtime.getRuntime();
+        return Capacity.of(
+                runtime.availableProcessors(), runtime.maxMemory(), descriptors < 0 ? Long.MAX_VALUE : descriptors);
+    }
+
+    /** Where the node listens for replication; 0 for a port that is drawn. */
+    public static int raftPort(NodeConfig.Cluster cluster) {
+        if (cluster.raftPort() > 0) {
+            return cluster.raftPort();
+        }
+        return cluster.listen().port() > 0 ? cluster.listen().port() + RAFT_PORT_DISTANCE : 0;
+    }
+
+    private CompletableFuture<StreamResponse> askLeader(StreamRequest request) {
+        return client.ask(request, OTHERS_DEADLINE);
+    }
+
+    private static long wallNanos() {
+        Instant now = Instant.now();
+        return now.getEpochSecond() * 1_000_000_000L + now.getNano();
+    }
+}

@@ -1,0 +1,206 @@
+package io.tidemark.node.config.syntax;
+
+import io.tidemark.node.config.syntax.ConfigValue.Place;
+
+/**
+ * The characters of a configuration's text, one word after the other: keys, bare and quoted texts, blocks, and what stands
+ * between them. Knows where it is, for error messages.
+ */
+final class ConfigScanner {
+    private final String file;
+    private final String text;
+    private int at;
+    private int line = 1;
+    private int lineStart;
+
+    /** {@code file} is named in messages. */
+    ConfigScanner(String file, String text) {
+        this.file = file;
+        this.text = text;
+    }
+
+    boolean isAtEnd() {
+        return at >= text.length();
+    }
+
+    String text() {
+        return text;
+    }
+
+    int line() {
+        return line;
+    }
+
+    /** Goes past the next character. */
+    void skip() {
+        at++;
+    }
+
+    /** True where nothing but white space follows. */
+    boolean isRestBlank() {
+        return text.substring(at).isBlank();
+    }
+
+    /** A key without quotes: up to a blank, or what separates it from its value. */
+    String bareKey() {
+        int start = at;
+        while (at < text.length() && !isBlank(peek()) && peek() != '=' && peek() != ':') {
+            at++;
+        }
+        return text.substring(start, at);
+    }
+
+    /** A value without quotes, up to a blank or what ends a value here. */
+    String bareWord(boolean inArray) {
+        int start = at;
+        while (at < text.length()) {
+            char c = peek();
+            if (isBlank(c) || c == ',' || c == ';' || (inArray ? c == ']' : c == '}')) {
+                break;
+            }
+            at++;
+        }
+        return text.substring(start, at);
+    }
+
+    /** What stands between the quotes that begin here. */
+    String quotedText() {
+        char quote = peek();
+        at++;
+        StringBuilder value = new StringBuilder();
+        while (at < text.length() && peek() != quote) {
+            char c = text.charAt(at++);
+            if (c == '\n') {
+                newLine();
+            }
+            value.append(c == '\\' && quote == '"' ? escape() : c);
+        }
+        if (at >= text.length()) {
+            throw parseError("Unexpected EOF.");
+        }
+        at++;
+        return value.toString();
+    }
+
+    private char escape() {
+        char c = at < text.length() ? text.charAt(at++) : '\0';
+        return switch (c) {
+            case 't' -> '\t';
+            case 'n' -> '\n';
+            case 'r' -> '\r';
+            case '"' -> '"';
+            case '\\' -> '\\';
+            case 'x' -> {
+                if (at + 2 > text.length()) {
+                    throw parseError("Expected two hexadecimal digits after '\\x'");
+                }
+                try {
+                    char value = (char) Integer.parseInt(text, at, at + 2, 16);
+                    at += 2;
+                    yield value;
+                } catch (NumberFormatException bad) {
+                    throw parseError("Expected two hexadecimal digits after '\\x'");
+                }
+            }
+            default ->
+                throw parseError("Invalid escape character '" + c
+                        + "'. Only the following escape characters are allowed: \\xXX, \\t, \\n, \\r, \\\", \\\\.");
+        };
+    }
+
+    /** The lines from the opening bracket here to a line that holds only the closing one. */
+    String block() {
+        int start = text.indexOf('\n', at);
+        int end = start;
+        while (end >= 0) {
+            int next = text.indexOf('\n', end + 1);
+            String candidate = text.substring(end + 1, next < 0 ? text.length() : next);
+            if (candidate.strip().equals(")")) {
+                for (int i = at; i <= end; i++) {
+                    if (text.charAt(i) == '\n') {
+                        line++;
+                        lineStart = i + 1;
+                    }
+                }
+                at = end + 1 + candidate.indexOf(')') + 1;
+                return text.substring(start + 1, Math.max(start + 1, end + 1));
+            }
+            end = next;
+        }
+        throw parseError("Unexpected EOF processing block.");
+    }
+
+    void skipBetween() {
+        while (true) {
+            skipSpaceAndComments();
+            if (peek() == ',' || peek() == ';') {
+                at++;
+            } else {
+                return;
+            }
+        }
+    }
+
+    void skipSpaceAndComments() {
+        while (at < text.length()) {
+            char c = peek();
+            if (c == '\n') {
+                at++;
+                newLine();
+            } else if (isBlank(c)) {
+                at++;
+            } else if (!skipComment()) {
+                return;
+            }
+        }
+    }
+
+    boolean skipComment() {
+        if (peek() == '#' || text.startsWith("//", at)) {
+            while (at < text.length() && peek() != '\n') {
+                at++;
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /** No-break spaces too: text copied from web pages has them. */
+    private static boolean isBlank(char c) {
+        return Character.isWhitespace(c) || Character.isSpaceChar(c);
+    }
+
+    boolean skipBlanks() {
+        int start = at;
+        while (at < text.length() && peek() != '\n' && isBlank(peek())) {
+            at++;
+        }
+        return at > start;
+    }
+
+    private void newLine() {
+        line++;
+        lineStart = at;
+    }
+
+    char peek() {
+        return at < text.length() ? text.charAt(at) : '\0';
+    }
+
+    Place place() {
+        return new Place(file, line, at - lineStart + (line == 1 ? 0 : 1));
+    }
+
+    ConfigException parseError(String what) {
+        return new ConfigException("Parse error on line " + line + ": '" + what + "'");
+    }
+
+    /** The value itself, where all its bytes were UTF-8. */
+    String checked(String value) {
+        int foreign = ConfigText.foreignByte(value);
+        if (foreign >= 0) {
+            throw parseError(String.format("Byte 0x%02X of this value isn't UTF-8: save the file as UTF-8", foreign));
+        }
+        return value;
+    }
+}

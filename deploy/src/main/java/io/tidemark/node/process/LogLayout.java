@@ -1,0 +1,71 @@
+package io.tidemark.node.process;
+
+import io.tidemark.node.config.NodeConfig;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.apache.logging.log4j.core.LogEvent;
+import org.apache.logging.log4j.core.layout.AbstractStringLayout;
+import org.jspecify.annotations.Nullable;
+
+/** The layout of nats-server's log lines: {@code [PID] 2026/12/17 20:06:06.123456 [INF] text}. */
+final class LogLayout extends AbstractStringLayout {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu/MM/dd HH:mm:ss.SSSSSS ", Locale.ROOT);
+
+    private final String process = "[" + ProcessHandle.current().pid() + "] ";
+    private final @Nullable ZoneId zone;
+
+    LogLayout(NodeConfig.Logging logging) {
+        super(StandardCharsets.UTF_8);
+        zone = !logging.time() ? null : logging.utc() ? ZoneOffset.UTC : ZoneId.systemDefault();
+    }
+
+    @Override
+    public String toSerializable(LogEvent event) {
+        StringBuilder line = new StringBuilder(process);
+        if (zone != null) {
+            Instant instant = Instant.ofEpochSecond(
+                    event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
+            TIME.formatTo(instant.atZone(zone), line);
+        }
+        line.append('[').append(level(event)).append("] ");
+        text(line, event.getMessage().getFormattedMessage());
+        line.append(System.lineSeparator());
+        Throwable thrown = event.getThrown();
+        if (thrown != null) {
+            StringWriter trace = new StringWriter();
+            thrown.printStackTrace(new PrintWriter(trace, true));
+            line.append(trace);
+        }
+        return line.toString();
+    }
+
+    /** A message may hold a client's words. Its further lines are indented, so that none of them passes for an entry. */
+    private static void text(StringBuilder line, String message) {
+        for (int i = 0; i < message.length(); i++) {
+            char next = message.charAt(i);
+            if (next == '\n') {
+                line.append(System.lineSeparator()).append('\t');
+            } else {
+                line.append(Character.isISOControl(next) && next != '\t' ? '?' : next);
+            }
+        }
+    }
+
+    private static String level(LogEvent event) {
+        return switch (event.getLevel().getStandardLevel()) {
+            case TRACE, ALL -> "TRC";
+            case DEBUG -> "DBG";
+            case INFO -> "INF";
+            case WARN -> "WRN";
+            case ERROR -> "ERR";
+            case FATAL, OFF -> "FTL";
+        };
+    }
+}

@@ -1,0 +1,126 @@
+package io.tidemark.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.config.syntax.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.LoggerContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogsTest {
+    private static final String PREFIX = "\\[\\d+] \\d{4}/\\d\\d/\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{6} ";
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void theBuildsOwnLogAgain() {
+        LoggerContext.getContext(false).reconfigure();
+    }
+
+    @Test
+    void linesLookLikeTheOriginals() throws IOException {
+        Path file = directory.resolve("node.log");
+        Logs.configure(toFile(file));
+
+        LogManager.getLogger("test").info("a {} b", 1);
+        LogManager.getLogger("test").error("failed", new IllegalStateException("why"));
+        LogManager.getLogger("test").debug("not asked for");
+
+        assertThat(Files.readString(file))
+                .matches("(?s)" + PREFIX + "\\[INF] a 1 b\n" + PREFIX + "\\[ERR] failed\n"
+                        + "java.lang.IllegalStateException: why\n\tat .*\n")
+                .doesNotContain("not asked for");
+    }
+
+    @Test
+    void aClientsWordsMakeNoEntryOfTheirOwn() throws IOException {
+        Path file = directory.resolve("node.log");
+        Logs.configure(toFile(file));
+
+        LogManager.getLogger("test").info("says {}", "a\r\n[1] [INF] Server is ready");
+
+        assertThat(Files.readString(file)).endsWith("says a?\n\t[1] [INF] Server is ready\n");
+    }
+
+    @Test
+    void aLogThatWasMovedAwayIsMadeAnew() throws IOException {
+        Path file = directory.resolve("node.log");
+        Path old = directory.resolve("node.log.1");
+        Logs.configure(toFile(file));
+        LogManager.getLogger("test").info("before");
+        Files.move(file, old);
+
+        Logs.configure(toFile(file));
+        LogManager.getLogger("test").info("after");
+
+        assertThat(Files.readString(old)).contains("before").doesNotContain("after");
+        assertThat(Files.readString(file)).contains("after").doesNotContain("before");
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenIsRefused() {
+        Path missing = directory.resolve("missing").resolve("node.log");
+
+        assertThatThrownBy(() -> Logs.configure(toFile(missing)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessage("error opening file: open " + missing + ": no such file or directory");
+    }
+
+    @Test
+    void aLackOfMemoryThatALibraryOnlyWarnsOfIsReported() throws IOException, InterruptedException {
+        Path file = directory.resolve("node.log");
+        Logs.configure(toFile(file));
+        OutOfMemoryError lack = new OutOfMemoryError("direct memory");
+        List<Throwable> reported = new ArrayList<>();
+        Thread loop = new Thread(() -> {
+            LogManager.getLogger("io.netty.Loop").warn("unheard", new IllegalStateException(lack));
+            LogManager.getLogger("io.netty.Loop").error("of a library", new IllegalStateException());
+            LogManager.getLogger("test").error("of ours", lack);
+        });
+        loop.setUncaughtExceptionHandler((thread, error) -> reported.add(error));
+
+        loop.start();
+        loop.join();
+
+        assertThat(reported).containsExactly(lack, lack);
+        assertThat(Files.readString(file))
+                .containsOnlyOnce("of a library")
+                .contains("of ours")
+                .doesNotContain("unheard");
+    }
+
+    /** In a program of its own, where no logger has been made yet. */
+    public static void main(String[] file) {
+        Logs.configure(toFile(Path.of(file[0])));
+        System.gc();
+        LogManager.getLogger("test").info("still here");
+    }
+
+    @Test
+    void theConfigurationOutlivesACollectionBeforeTheFirstLogger() throws IOException, InterruptedException {
+        Path file = directory.resolve("node.log");
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process program = new ProcessBuilder(
+                        java, "-cp", System.getProperty("java.class.path"), LogsTest.class.getName(), file.toString())
+                .inheritIO()
+                .start();
+
+        assertThat(program.waitFor()).isZero();
+
+        assertThat(file).content().endsWith("[INF] still here\n");
+    }
+
+    private static NodeConfig.Logging toFile(Path file) {
+        return new NodeConfig.Logging(false, false, true, false, file);
+    }
+}

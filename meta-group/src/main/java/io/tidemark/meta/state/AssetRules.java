@@ -1,0 +1,90 @@
+package io.tidemark.meta.state;
+
+import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfigRules;
+import io.tidemark.stream.model.config.ConsumerExtension;
+import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfigRules;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The rules between the streams of an account and between the consumers of a stream. An empty answer means allowed. */
+final class AssetRules {
+    private AssetRules() {}
+
+    /** @param maxStreams unlimited where it isn't positive */
+    static Optional<Rejected> refuseNewStream(
+            MetaImage image, TakenSubjects taken, String account, StreamConfig config, int maxStreams) {
+        if (maxStreams > 0 && image.streams(account).size() >= maxStreams) {
+            return Optional.of(Rejected.of(JetStreamApiError.MAXIMUM_STREAMS));
+        }
+        return refuseSubjects(taken, account, config);
+    }
+
+    /** No two streams of an account take the same subject. */
+    private static Optional<Rejected> refuseSubjects(TakenSubjects taken, String account, StreamConfig config) {
+        return taken.isTaken(account, config.name(), config.subjects())
+                ? Optional.of(Rejected.of(JetStreamApiError.STREAM_SUBJECT_OVERLAP))
+                : Optional.empty();
+    }
+
+    /** @param maxConsumers the account's for each stream, unlimited where it isn't positive; the stream may have less */
+    static Optional<Rejected> refuseNewConsumer(StreamAssignment stream, ConsumerConfig config, int maxConsumers) {
+        int max = smaller(stream.config().limits().maxConsumers(), maxConsumers);
+        if (!config.isForCopy() && max > 0 && stream.consumers().size() >= max && countLasting(stream) >= max) {
+            return Optional.of(Rejected.of(JetStreamApiError.MAXIMUM_CONSUMERS));
+        }
+        return refuseSharing(stream, config);
+    }
+
+    private static long countLasting(StreamAssignment stream) {
+        return stream.consumers().values().stream()
+                .filter(consumer -> !consumer.config().isForCopy())
+                .count();
+    }
+
+    /** No two consumers of a work queue take the same message. */
+    static Optional<Rejected> refuseSharing(StreamAssignment stream, ConsumerConfig config) {
+        boolean mattersWhoElse = stream.config().retention() == Retention.WORK_QUEUE;
+        return ConsumerConfigRules.checkWorkQueue(
+                stream.config(), config, mattersWhoElse ? consumers(stream) : List.of());
+    }
+
+    /** A stream that is to get dead letters must be there when it is named, in place of another one or of none. Backups are
+     * restored in any order: their letters wait for it. */
+    static Optional<Rejected> refuseDeadLetters(
+            MetaImage image, StreamAssignment stream, @Nullable ConsumerConfig before, ConsumerConfig config) {
+        ConsumerExtension extension = config.extension();
+        if (stream.config().isBeingRestored()
+                || before != null && before.extension().deadLetters().equals(extension.deadLetters())) {
+            return Optional.empty();
+        }
+        return extension.refuseTarget(
+                image.stream(stream.account(), extension.deadLetters()).map(StreamAssignment::config));
+    }
+
+    /** The stream's own rules, then its consumers', then the account's. */
+    static Optional<Rejected> refuseUpdate(TakenSubjects taken, StreamAssignment stream, StreamConfig config) {
+        return StreamConfigRules.checkUpdate(stream.config(), config)
+                .or(() -> StreamConfigRules.checkConsumers(config, consumers(stream)))
+                .or(() -> refuseSubjects(taken, stream.account(), config));
+    }
+
+    private static List<ConsumerConfig> consumers(StreamAssignment stream) {
+        return stream.consumers().values().stream().map(DesiredConsumer::config).toList();
+    }
+
+    private static int smaller(int one, int other) {
+        if (one <= 0) {
+            return other;
+        }
+        return other <= 0 ? one : Math.min(one, other);
+    }
+}

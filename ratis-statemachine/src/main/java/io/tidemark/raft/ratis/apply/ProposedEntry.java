@@ -1,0 +1,92 @@
+package io.tidemark.raft.ratis.apply;
+
+import io.tidemark.raft.Command;
+import io.tidemark.raft.Outcome;
+import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.ratis.proto.EntryHeader;
+import io.tidemark.storage.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/** An entry on the leader that proposed it. Ratis keeps it until it is applied. */
+public final class ProposedEntry<C extends Command, R> implements Message {
+    /** A command on its way into an entry. */
+    public record Proposal<C extends Command, R>(C command, Bytes bytes, CompletableFuture<R> reply) {}
+
+    private final List<Proposal<C, R>> proposals;
+    private final BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended;
+
+    private final long commandBytes;
+    private final byte[] bytes;
+    private volatile boolean appended;
+    private volatile boolean answered;
+
+    /** @param ended told once what becomes of the entry here; with what went wrong, or null where it was applied */
+    public ProposedEntry(
+            EntryHeader header,
+            List<Proposal<C, R>> proposals,
+            BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended) {
+
+        this.proposals = proposals;
+        this.ended = ended;
+
+        List<Bytes> encoded = new ArrayList<>(proposals.size());
+        long size = 0;
+        for (Proposal<C, R> proposal : proposals) {
+
+            encoded.add(proposal.bytes());
+            size += proposal.bytes().size();
+        }
+        commandBytes = size;
+        bytes = EntryCodec.encode(header, encoded);
+    }
+
+    @Override
+    public ByteString getContent() {
+        return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    /** What the log holds of it; not to be changed. */
+    byte[] bytes() {
+        return bytes;
+    }
+
+    public long commandBytes() {
+        return commandBytes;
+    }
+
+    /** From here on the entry may be committed, whatever is known of it. */
+    void appending() {
+        appended = true;
+    }
+
+    public boolean mayBeCommitted() {
+        return appended;
+    }
+
+    public boolean isAnswered() {
+        return answered;
+    }
+
+    /** @param outcomes one for each command; none where the entry had been applied before */
+    void answer(List<? extends Outcome<R, ?>> outcomes) {
+        for (int i = 0; i < outcomes.size(); i++) {
+            proposals.get(i).reply().complete(outcomes.get(i).reply());
+        }
+        answered = !outcomes.isEmpty();
+    }
+
+    public void fail(UnavailableException failure) {
+        proposals.forEach(proposal -> proposal.reply().completeExceptionally(failure));
+    }
+
+    public void end(@Nullable Throwable failure) {
+        ended.accept(this, failure);
+    }
+}

@@ -1,0 +1,40 @@
+package io.tidemark.raft.ratis.log;
+
+import io.tidemark.raft.RaftTables;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesReader;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Reads;
+import io.tidemark.storage.WriteBatch;
+
+/**
+ * A group's last entry that has erased something, as a row of its content: so a snapshot and a new leader know of it too.
+ *
+ * @param index 0 for none
+ * @param paddedIndex the last such entry that {@code LogPadding} has followed
+ */
+public record LastErasure(long index, long paddedIndex) {
+    public static final LastErasure NOTHING = new LastErasure(0, 0);
+
+    private static final Bytes KEY = Bytes.utf8("erased");
+
+    public static LastErasure read(Reads reads) {
+        Bytes value = reads.get(RaftTables.GROUP_STATE, KEY);
+        if (value == null) {
+            return NOTHING;
+        }
+        BytesReader in = new BytesReader(value);
+        return new LastErasure(in.i64(), in.i64());
+    }
+
+    public void write(WriteBatch batch) {
+        batch.put(
+                RaftTables.GROUP_STATE,
+                KEY,
+                new BytesWriter(16).i64(index).i64(paddedIndex).toBytes());
+    }
+
+    public boolean needsPadding() {
+        return index > paddedIndex;
+    }
+}

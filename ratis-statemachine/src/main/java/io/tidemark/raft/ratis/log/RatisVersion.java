@@ -1,0 +1,29 @@
+package io.tidemark.raft.ratis.log;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
+
+/** The one version of Ratis whose files the log doctor reads, and whose defects the patches mend. */
+public final class RatisVersion {
+    static final String SUPPORTED = "3.3.0";
+
+    private static final String RESOURCE = "META-INF/maven/org.apache.ratis/ratis-server/pom.properties";
+
+    private RatisVersion() {}
+
+    /** Throws unless the class loader has that version. */
+    public static void check(ClassLoader loader) throws IOException {
+        Properties found = new Properties();
+        try (InputStream in = loader.getResourceAsStream(RESOURCE)) {
+            if (in != null) {
+                found.load(in);
+            }
+        }
+        String version = found.getProperty("version", "of an unknown version");
+        if (!version.equals(SUPPORTED)) {
+            throw new IOException(
+                    "this build runs on Apache Ratis " + SUPPORTED + " only, and has found Ratis " + version);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.tidemark.raft.ratis.proposal;
+
+import io.tidemark.raft.Command;
+import io.tidemark.raft.Leadership;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.raft.ratis.apply.ProposedEntry;
+import io.tidemark.raft.ratis.apply.ProposedEntry.Proposal;
+import io.tidemark.raft.ratis.log.RatisSettings;
+import io.tidemark.storage.Bytes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Packs a group's commands into entries. While few entries are in flight, what is there is proposed at once, on the
+ * caller's thread; else the next entry fills until one of them is done.
+ *
+ * <p>Any thread. One at a time builds entries; the others leave it their work.
+ */
+public final class ProposalQueue<C extends Command, R> {
+    /** The log as this queue needs it. */
+    public interface Log<C extends Command, R> {
+        Leadership leadership();
+
+        /** @param ended see {@link ProposedEntry} */
+        ProposedEntry<C, R> entry(
+                List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended);
+
+        void append(ProposedEntry<C, R> entry);
+
+        /** Runs it on this thread, which may be an event loop. False where it didn't: an append might wait for a vote's sync. */
+        boolean runIfFree(Runnable proposing);
+    }
+
+    public static final int COMMAND_BYTES_MAX = RatisSettings.ENTRY_BYTES_MAX - (32 << 10);
+
+    /** The most entries that one group has proposed and not applied yet. */
+    public static final int ENTRIES_IN_FLIGHT_MAX = 4;
+
+    private static final int ENTRY_BYTES_AIM = 256 << 10;
+
+    private final Log<C, R> log;
+    private final ByteBudget budget;
+    private final InflightLimiter pace;
+    private final Executor executor;
+    private final Runnable pumpAside = this::pumpAside;
+    private final WaitingProposals<C, R> proposals = new WaitingProposals<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger calls = new AtomicInteger();
+
+    public ProposalQueue(Log<C, R> log, ByteBudget budget, InflightLimiter pace, Executor executor) {
+        this.log = log;
+        this.budget = budget;
+        this.pace = pace;
+        this.executor = executor;
+    }
+
+    public CompletableFuture<R> propose(C command) {
+        Leadership leadership = log.leadership();
+        if (!leadership.isLeader()) {
+            return CompletableFuture.failedFuture(refusal(leadership));
+        }
+        Bytes bytes = command.encode();
+        if (bytes.size() > COMMAND_BYTES_MAX) {
+            throw new IllegalArgumentException("a command of " + bytes.size() + " bytes");
+        }
+        boolean floods = budget.isNearlySpent() && proposals.bytesOf(command.owner()) > ENTRY_BYTES_AIM;
+        if (floods || !budget.take(bytes.size())) {
+            return CompletableFuture.failedFuture(
+                    new UnavailableException(Reason.OVERLOADED, "too many bytes in flight"));
+        }
+        CompletableFuture<R> reply = new CompletableFuture<>();
+        proposals.add(new Proposal<>(command, bytes, reply));
+        if (!log.runIfFree(this::pump)) {
+            pumpAside();
+        }
+        return reply;
+    }
+
+    /** Proposes what may be proposed now; where this member doesn't lead, refuses what waits. */
+    public void pump() {
+        if (calls.getAndIncrement() != 0) {
+            return;
+        }
+        int seen = 1;
+        do {
+            drain();
+            seen = calls.addAndGet(-seen);
+        } while (seen != 0);
+    }
+
+    private void drain() {
+        while (!proposals.isEmpty()) {
+            Leadership leadership = log.leadership();
+            if (!leadership.isLeader()) {
+                refuse(leadership);
+                return;
+            }
+            if (inFlight.get() >= ENTRIES_IN_FLIGHT_MAX) {
+                return;
+            }
+            InflightLimiter.Turn turn = pace.take(pumpAside);
+            if (turn == null) {
+                return;
+            }
+            ProposedEntry<C, R> next = log.entry(proposals.take(ENTRY_BYTES_AIM), (entry, failure) -> {
+                pace.end(turn);
+                done(entry, failure);
+            });
+            inFlight.incrementAndGet();
+            log.append(next);
+        }
+    }
+
+    private void done(ProposedEntry<C, R> entry, @Nullable Throwable failure) {
+        inFlight.decrementAndGet();
+        budget.giveBack(entry.commandBytes());
+        if (!entry.isAnswered()) {
+            entry.fail(failureOf(entry, failure));
+        }
+        if (!proposals.isEmpty()) {
+            pumpAside();
+        }
+    }
+
+    /** For callers that may be the thread that applies, or hold Ratis' locks. */
+    private void pumpAside() {
+        try {
+            executor.execute(this::pump);
+        } catch (RejectedExecutionException e) {
+            refuse(log.leadership());
+        }
+    }
+
+    /** What those are told that apply hasn't answered. */
+    private UnavailableException failureOf(ProposedEntry<C, R> entry, @Nullable Throwable failure) {
+        if (entry.mayBeCommitted()) {
+            return new UnavailableException(
+                    Reason.UNKNOWN_OUTCOME, "leadership was lost while it was in flight: " + failure, leader());
+        }
+        Leadership leadership = log.leadership();
+        if (leadership.isLeader()) {
+            return new UnavailableException(Reason.OVERLOADED, "the log took no entry: " + failure);
+        }
+        return refusal(leadership);
+    }
+
+    private @Nullable PeerId leader() {
+        return log.leadership().leader();
+    }
+
+    private void refuse(Leadership leadership) {
+        UnavailableException refusal = refusal(leadership);
+        for (Proposal<C, R> proposal : proposals.take(Long.MAX_VALUE)) {
+            budget.giveBack(proposal.bytes().size());
+            proposal.reply().completeExceptionally(refusal);
+        }
+    }
+
+    static UnavailableException refusal(Leadership leadership) {
+        return leadership.role() == Leadership.Role.DOWN
+                ? new UnavailableException(Reason.NOT_HOSTED, "the group isn't running here")
+                : new UnavailableException(Reason.NOT_LEADER, "not the group's leader", leadership.leader());
+    }
+}

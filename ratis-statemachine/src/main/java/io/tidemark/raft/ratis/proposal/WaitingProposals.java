@@ -1,0 +1,72 @@
+package io.tidemark.raft.ratis.proposal;
+
+import io.tidemark.raft.Command;
+import io.tidemark.raft.ratis.apply.EntryCodec;
+import io.tidemark.raft.ratis.apply.ProposedEntry.Proposal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * The commands that wait for an entry of their group, in one line for each owner. The lines take turns, so a flood of one
+ * stream holds the others of its group up by one command. Any thread.
+ */
+final class WaitingProposals<C extends Command, R> {
+    private final Map<Integer, Line<C, R>> lines = new HashMap<>();
+
+    /** The lines that aren't empty, the next one first. */
+    private final Queue<Line<C, R>> turns = new ArrayDeque<>();
+
+    private static final class Line<C extends Command, R> {
+        private final Queue<Proposal<C, R>> proposals = new ArrayDeque<>();
+        private long bytes;
+    }
+
+    synchronized void add(Proposal<C, R> proposal) {
+        Line<C, R> line = lines.computeIfAbsent(proposal.command().owner(), owner -> new Line<>());
+        if (line.proposals.isEmpty()) {
+            turns.add(line);
+        }
+        line.proposals.add(proposal);
+        line.bytes += proposal.bytes().size();
+    }
+
+    synchronized boolean isEmpty() {
+        return turns.isEmpty();
+    }
+
+    synchronized long bytesOf(int owner) {
+        Line<C, R> line = lines.get(owner);
+        return line == null ? 0 : line.bytes;
+    }
+
+    /** Takes the next ones, as far as they fit into an entry of that size; the first one whatever its size. */
+    synchronized List<Proposal<C, R>> take(long entryBytes) {
+        List<Proposal<C, R>> taken = new ArrayList<>();
+        long size = 0;
+        while (!turns.isEmpty()) {
+            size += EntryCodec.sizeOf(
+                    turns.element().proposals.element().bytes().size());
+            if (!taken.isEmpty() && size > entryBytes) {
+                break;
+            }
+            taken.add(next());
+        }
+        return taken;
+    }
+
+    private Proposal<C, R> next() {
+        Line<C, R> line = turns.remove();
+        Proposal<C, R> proposal = line.proposals.remove();
+        line.bytes -= proposal.bytes().size();
+        if (line.proposals.isEmpty()) {
+            lines.remove(proposal.command().owner());
+        } else {
+            turns.add(line);
+        }
+        return proposal;
+    }
+}

@@ -1,0 +1,60 @@
+package io.tidemark.raft.ratis.replica;
+
+import io.tidemark.raft.GroupId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer.Division;
+
+/**
+ * Tells followers what is committed before the next entry or heartbeat does: first all of them, then those that had no use
+ * for it yet, because the entry itself hadn't arrived there.
+ */
+public final class CommitIndexBroadcast {
+    private static final long PAUSE_MILLIS = 10;
+
+    /** A follower that is still behind after so many rounds learns the commit index by the heartbeat. */
+    private static final int ROUNDS = 10;
+
+    private final RatisCalls calls;
+    private final Executor quick;
+    private final GroupId id;
+    private final long commitIndex;
+
+    private CommitIndexBroadcast(RatisCalls calls, Executor quick, GroupId id, long commitIndex) {
+        this.calls = calls;
+        this.quick = quick;
+        this.id = id;
+        this.commitIndex = commitIndex;
+    }
+
+    public static void begin(RatisCalls calls, Executor quick, GroupId id, Division division) {
+        calls.askForHeartbeat(id, division.getId());
+        CommitIndexBroadcast spread =
+                new CommitIndexBroadcast(calls, quick, id, division.getRaftLog().getLastCommittedIndex());
+        spread.next(division, ROUNDS);
+    }
+
+    private void next(Division division, int rounds) {
+        CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, quick)
+                .execute(() -> round(division, rounds));
+    }
+
+    private void round(Division division, int rounds) {
+        if (!division.getInfo().isLeader()) {
+            return;
+        }
+        boolean behind = false;
+        for (CommitInfoProto known : division.getCommitInfos()) {
+            if (known.getCommitIndex() < commitIndex) {
+                behind = true;
+                calls.askForHeartbeat(id, RaftPeerId.valueOf(known.getServer().getId()));
+            }
+        }
+        if (behind && rounds > 1) {
+            next(division, rounds - 1);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.tidemark.raft.ratis.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ElectionTimeoutTest {
+    private static final long MILLI = 1_000_000;
+
+    private final ElectionTimeout time = new ElectionTimeout();
+
+    @Test
+    void twoSlowSyncsInARowCountAndOneQuickOneEndsThat() {
+        time.synced(300 * MILLI);
+        assertThat(time.millis(0)).isZero();
+
+        time.synced(300 * MILLI);
+        assertThat(time.millis(0)).isEqualTo(1200);
+
+        time.synced(MILLI);
+        assertThat(time.millis(0)).isEqualTo(4);
+    }
+
+    /** With five voters, each pre-vote that passes has quick answers that come after it. */
+    @Test
+    void theSlowestLateVoteCountsForTenSeconds() {
+        time.lateVote(2000 * MILLI, 0);
+        time.lateVote(MILLI, 1000 * MILLI);
+
+        assertThat(time.millis(9000 * MILLI)).isEqualTo(2000);
+        assertThat(time.millis(10_000 * MILLI)).isZero();
+    }
+}

@@ -1,0 +1,147 @@
+package io.tidemark.storage.rocks;
+
+import io.tidemark.storage.BufferedBatch;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesReader;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Table;
+import io.tidemark.storage.WriteBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes to a live range, collected in a range of their own: its entries are those that will be put, and beside them stand
+ * the keys that will be deleted before. Making the changes twice leaves the same content, so whoever is interrupted begins
+ * again.
+ */
+final class StagedChanges {
+    private static final int COPIED_AT_ONCE_BYTES = 1 << 20;
+
+    private final Database database;
+    private final LiveRange changes;
+    private long deletions;
+
+    /** @param changes an empty range, or one that this process or an earlier one has filled */
+    StagedChanges(Database database, LiveRange changes) {
+        this.database = database;
+        this.changes = changes;
+    }
+
+    String owner() {
+        return changes.owner();
+    }
+
+    LiveRange changes() {
+        return changes;
+    }
+
+    void write(WriteBatch batch) {
+        BufferedBatch buffered = BufferedBatch.take(batch, changes);
+        database.enter();
+        try (NativeBatch entries = new NativeBatch(database, changes.range().number(), buffered.bytes())) {
+            buffered.copyTo(new Recorder(entries));
+            entries.write();
+        } finally {
+            database.leave();
+        }
+        changes.countWritten(buffered.bytes());
+    }
+
+    /** Notes each deletion in the database's own table, where no owner's entries are. */
+    private final class Recorder implements BufferedBatch.Target {
+        private final NativeBatch entries;
+
+        Recorder(NativeBatch entries) {
+            this.entries = entries;
+        }
+
+        @Override
+        public void deleteRange(Table table, Bytes from, @Nullable Bytes to) {
+            entries.deleteRange(table, from, to);
+            note(table, from, to);
+        }
+
+        @Override
+        public void put(Table table, Bytes key, Bytes value) {
+            entries.put(table, key, value);
+        }
+
+        @Override
+        public void delete(Table table, Bytes key) {
+            entries.delete(table, key);
+            note(table, key, key.concat(Bytes.wrap(new byte[1]))); // The next possible key.
+        }
+
+        private void note(Table table, Bytes from, @Nullable Bytes to) {
+            Bytes name = Bytes.utf8(table.name());
+            BytesWriter deletion = new BytesWriter(32)
+                    .u8(to == null ? 0 : 1)
+                    .varint(name.size())
+                    .bytes(name)
+                    .varint(from.size())
+                    .bytes(from);
+            if (to != null) {
+                deletion.bytes(to);
+            }
+            entries.put(Database.RANGES, new BytesWriter(8).i64(deletions++).toBytes(), deletion.toBytes());
+        }
+    }
+
+    /** Makes the changes, in steps. */
+    void applyTo(LiveRange target) {
+        Copier copier = new Copier(target);
+        try (Cursor noted = changes.scan(Database.RANGES, Bytes.EMPTY, null)) {
+            while (noted.next()) {
+                BytesReader deletion = new BytesReader(noted.value());
+                boolean isBounded = deletion.u8() == 1;
+                Table table =
+                        database.table(deletion.bytes((int) deletion.varint()).utf8());
+                Bytes from = deletion.bytes((int) deletion.varint());
+                copier.batch().deleteRange(table, from, isBounded ? deletion.rest() : null);
+                copier.added(noted.value().size());
+            }
+        }
+        copier.write();
+        for (Table table : database.tables()) {
+            if (!table.equals(Database.RANGES)) {
+                try (Cursor entries = changes.scan(table, Bytes.EMPTY, null)) {
+                    while (entries.next()) {
+                        copier.batch().put(table, entries.key(), entries.value());
+                        copier.added(entries.key().size() + entries.value().size());
+                    }
+                }
+            }
+        }
+        copier.write();
+    }
+
+    private static final class Copier {
+        private final LiveRange target;
+        private WriteBatch batch;
+        private long bytes;
+
+        Copier(LiveRange target) {
+            this.target = target;
+            batch = target.batch();
+        }
+
+        WriteBatch batch() {
+            return batch;
+        }
+
+        void added(long addedBytes) {
+            bytes += addedBytes;
+            if (bytes > COPIED_AT_ONCE_BYTES) {
+                write();
+            }
+        }
+
+        void write() {
+            if (bytes > 0) {
+                target.amend(batch);
+                batch = target.batch();
+                bytes = 0;
+            }
+        }
+    }
+}

@@ -1,9 +1,0 @@
-package io.tidemark.stream.leader;
-
-/** Why a stream's leader ends by plan. */
-public enum Retirement {
-    /** Its node stops: a stream of one replica has no leader then. */
-    SHUTDOWN,
-    /** Another node is to lead. */
-    HAND_OVER
-}

@@ -1,0 +1,28 @@
+package io.tidemark.stream.leader.consumer;
+
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import java.util.SplittableRandom;
+
+/** Which acks are told to the world: {@code sample_freq} in a hundred. */
+final class AckSampling {
+    private static final int PERCENT = 100;
+
+    private String frequency = "";
+    private int percent;
+
+    boolean takes(ConsumerConfig config, SplittableRandom random) {
+        if (!frequency.equals(config.sampleFrequency())) {
+            frequency = config.sampleFrequency();
+            percent = frequency.isEmpty() ? 0 : percentOf(frequency.replaceFirst("%$", ""));
+        }
+        return percent > 0
+                && config.ackPolicy() == AckPolicy.EXPLICIT
+                && (percent >= PERCENT || random.nextInt(PERCENT) < percent);
+    }
+
+    /** A config may hold a whole number of any length. */
+    private static int percentOf(String number) {
+        return (int) Math.min(PERCENT, Double.parseDouble(number));
+    }
+}

@@ -1,0 +1,110 @@
+package io.tidemark.stream.leader.consumer;
+
+import io.tidemark.stream.command.ConsumerProgress;
+import io.tidemark.stream.command.ConsumerProgress.Settlement;
+import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.leader.context.LazyView;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.consumer.ConsumerInterest;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Frees the jobs of a work queue that their worker has acked and that were kept for a copy which is gone: it has their acks
+ * recorded once more, a part with each entry. The log can't tell an acked job from one that a worker has skipped by another
+ * filter or a reset, so only those go that this leader has seen it pass. Owned by the leader's thread.
+ */
+public final class WorkQueueCleanup {
+    private static final int MAX_PER_COMMAND = 2048;
+    private static final long RETRY_NANOS = 100_000_000L;
+
+    private final int stream;
+    private final LeaderLog log;
+    private final ArrayDeque<Rest> rests = new ArrayDeque<>();
+    private boolean isProposing;
+    private long nextAtNanos = Long.MIN_VALUE;
+
+    /** From a sequence on, a worker has skipped no message, as long as it has this filter and isn't reset again. */
+    record Run(long from, SubjectFilter filter, long resets) {
+        private boolean holdsFor(ConsumerSnapshot worker) {
+            return worker.position().resets() == resets
+                    && worker.snapshotLast() == 0
+                    && SubjectFilter.of(worker.config().filterSubjects())
+                            .subjects()
+                            .equals(filter.subjects());
+        }
+    }
+
+    /** What is left to be looked at of one worker's jobs. */
+    private record Rest(String worker, Run run, long from, long last) {}
+
+    public WorkQueueCleanup(int stream, LeaderLog log) {
+        this.stream = stream;
+        this.log = log;
+    }
+
+    /** A copy's consumer was removed from the work queue, which has these others. */
+    public void copyLeft(Collection<ConsumerService> consumers) {
+        rests.clear();
+        for (ConsumerService each : consumers) {
+            if (each.config().ackPolicy() == AckPolicy.EXPLICIT) {
+                rests.add(new Rest(each.id(), each.run, each.run.from(), each.deliveredStream));
+            }
+        }
+    }
+
+    public void advance(LazyView view, long nowNanos) {
+        if (nowNanos < nextDeadlineNanos()) {
+            return;
+        }
+        Rest rest = rests.removeFirst();
+        ConsumerSnapshot worker = new ConsumerReader(view.view(), stream).outline(rest.worker);
+        if (worker == null || !rest.run.holdsFor(worker)) {
+            return;
+        }
+        ConsumerInterest needs = new ConsumerInterest(view.view(), stream, worker);
+        List<Settlement> acks = new ArrayList<>();
+        long readTo = view.reader().positions(rest.run.filter, rest.from, rest.last, MAX_PER_COMMAND, (first, last) -> {
+            for (long sequence = first; sequence <= last && acks.size() < MAX_PER_COMMAND; sequence++) {
+                if (!needs.includes(sequence)) {
+                    acks.add(new Settlement(Settlement.Kind.ACK, sequence, -1));
+                }
+            }
+        });
+        long doneTo = acks.size() < MAX_PER_COMMAND
+                ? readTo
+                : acks.get(acks.size() - 1).streamSequence();
+        if (doneTo < rest.last) {
+            rests.add(new Rest(rest.worker, rest.run, doneTo + 1, rest.last));
+        }
+        if (!acks.isEmpty()) {
+            propose(
+                    new ConsumerProgress(rest.worker, acks, List.of()),
+                    new Rest(rest.worker, rest.run, rest.from, doneTo),
+                    nowNanos);
+        }
+    }
+
+    private void propose(ConsumerProgress acks, Rest covered, long nowNanos) {
+        isProposing = true;
+        log.propose(new StreamCommand.RecordProgress(List.of(acks)), (reply, failure) -> {
+            isProposing = false;
+            if (!(reply instanceof StreamReply.Progressed)) {
+                rests.addFirst(covered);
+                nextAtNanos = nowNanos + RETRY_NANOS;
+            }
+        });
+    }
+
+    /** {@link Long#MIN_VALUE} means at once. */
+    public long nextDeadlineNanos() {
+        return isProposing || rests.isEmpty() ? Long.MAX_VALUE : nextAtNanos;
+    }
+}

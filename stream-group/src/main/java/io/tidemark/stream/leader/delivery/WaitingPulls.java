@@ -1,0 +1,382 @@
+package io.tidemark.stream.leader.delivery;
+
+import io.tidemark.storage.Bytes;
+import io.tidemark.stream.command.StreamRequest.Claim;
+import io.tidemark.stream.command.StreamRequest.PullSpec;
+import io.tidemark.stream.model.GoDuration;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.Priority;
+import io.tidemark.stream.model.config.ConsumerConfig.PriorityPolicy;
+import io.tidemark.stream.port.Outbox;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pull requests of one consumer, served in turn. Statuses leave here, and never before the messages that are on their
+ * way to the same request.
+ */
+public final class WaitingPulls {
+    private final Outbox outbox;
+    private final String account;
+    private final ArrayDeque<PullRequest> waiting = new ArrayDeque<>();
+    /** Answered in full or timed out, with messages on their way. */
+    private final ArrayDeque<PullRequest> ending = new ArrayDeque<>();
+
+    /** Only under the policy {@code PINNED_CLIENT}. */
+    public final PinnedClient pinned = new PinnedClient();
+
+    private ConsumerConfig config;
+    private long nextDeadlineNanos = Long.MAX_VALUE;
+
+    public WaitingPulls(Outbox outbox, String account, ConsumerConfig config) {
+        this.outbox = outbox;
+        this.account = account;
+        this.config = config;
+    }
+
+    public void configure(ConsumerConfig newConfig) {
+        config = newConfig;
+    }
+
+    public boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /**
+     * Parks a request, or answers at once why not. Returns true where it waits now.
+     *
+     * @param available messages that could be delivered
+     * @param ackPending messages that wait for an ack
+     */
+    public boolean add(String reply, PullSpec spec, long available, long ackPending, long nowNanos) {
+        String refusal = refusal(spec, config);
+        if (!refusal.isEmpty()) {
+            send(reply, StatusHeaders.plain(refusal));
+            return false;
+        }
+        if (spec.expiresNanos() < 0) {
+            send(reply, StatusHeaders.withPending(StatusHeaders.REQUEST_TIMEOUT, spec.batch(), spec.maxBytes()));
+            return false;
+        }
+        if (config.priority().policy() == PriorityPolicy.PINNED_CLIENT) {
+            String id = spec.claim().pinId();
+            if (pinned.is(id)) {
+                pinned.used(nowNanos, config.priority().timeoutNanos());
+            } else if (!pinned.isFree() && !id.isEmpty()) {
+                send(reply, StatusHeaders.plain(StatusHeaders.PIN_MISMATCH));
+                return false;
+            }
+        }
+        boolean isServed =
+                available > 0 && isEligible(spec.claim(), spec.claim().pinId(), available, ackPending);
+        if (spec.noWait() && !isServed && spec.expiresNanos() == 0) {
+            send(reply, StatusHeaders.plain(StatusHeaders.NO_MESSAGES));
+            return false;
+        }
+        if (spec.noWait() && available > 0 && available < wantedMessages()) {
+            send(reply, StatusHeaders.plain(StatusHeaders.REQUESTS_PENDING));
+            return false;
+        }
+        if (waiting.size() >= config.pull().maxWaiting() && config.pull().maxWaiting() > 0) {
+            dropUninterested();
+        }
+        if (waiting.size() >= config.pull().maxWaiting() && config.pull().maxWaiting() > 0) {
+            // nats-server keeps quiet where the client would notice by its missing heartbeats.
+            if (spec.idleHeartbeatNanos() == 0) {
+                send(reply, StatusHeaders.plain(StatusHeaders.MAX_WAITING));
+            }
+            return false;
+        }
+        PullRequest request = new PullRequest(reply, spec, nowNanos);
+        waiting.addLast(request);
+        nextDeadlineNanos = Math.min(nextDeadlineNanos, request.nextDeadlineNanos());
+        return true;
+    }
+
+    /** The status that a consumer with this config answers the request with; empty where it takes it. */
+    static String refusal(PullSpec spec, ConsumerConfig config) {
+        ConsumerConfig.PullLimits limits = config.pull();
+        if (config.isPush()) {
+            return StatusHeaders.PUSH_BASED;
+        }
+        if (!spec.malformed().isEmpty()) {
+            return StatusHeaders.BAD_REQUEST + spec.malformed();
+        }
+        if (spec.idleHeartbeatNanos() > 0 && spec.idleHeartbeatNanos() > spec.expiresNanos() / 2) {
+            return StatusHeaders.BAD_REQUEST + StatusHeaders.HEARTBEAT_TOO_LARGE;
+        }
+        if (spec.claim().priority() < 0 || spec.claim().priority() > 9) {
+            return StatusHeaders.BAD_REQUEST + StatusHeaders.PRIORITY_RANGE;
+        }
+        if (limits.maxBatch() > 0 && spec.batch() > limits.maxBatch()) {
+            return StatusHeaders.MAX_BATCH + limits.maxBatch();
+        }
+        if (limits.maxExpiresNanos() > 0 && spec.expiresNanos() > limits.maxExpiresNanos()) {
+            return StatusHeaders.MAX_EXPIRES + GoDuration.format(limits.maxExpiresNanos());
+        }
+        if (limits.maxBytes() > 0 && spec.maxBytes() > limits.maxBytes()) {
+            return StatusHeaders.MAX_BYTES + limits.maxBytes();
+        }
+        return refusal(spec.claim(), config.priority());
+    }
+
+    private static String refusal(Claim claim, Priority priority) {
+        if (claim.hasMinimums() && priority.policy() != PriorityPolicy.OVERFLOW) {
+            return StatusHeaders.BAD_REQUEST + StatusHeaders.NOT_OVERFLOW;
+        }
+        if (!claim.pinId().isEmpty() && priority.policy() != PriorityPolicy.PINNED_CLIENT) {
+            return StatusHeaders.BAD_REQUEST + StatusHeaders.NOT_PINNED;
+        }
+        if (priority.policy() == PriorityPolicy.NONE || claim.isPlain()) {
+            return "";
+        }
+        if (claim.group().isEmpty()) {
+            return StatusHeaders.BAD_REQUEST + StatusHeaders.GROUP_MISSING;
+        }
+        return priority.groups().contains(claim.group()) ? "" : StatusHeaders.BAD_REQUEST + StatusHeaders.GROUP_INVALID;
+    }
+
+    /** Whether the consumer's priority policy gives a message to whoever asks like that. */
+    private boolean isEligible(Claim claim, String pinId, long pending, long ackPending) {
+        return switch (config.priority().policy()) {
+            case NONE, PRIORITIZED -> true;
+            case OVERFLOW -> claim.isMet(pending, ackPending);
+            case PINNED_CLIENT -> pinned.isFree() ? pinId.isEmpty() : pinned.is(pinId);
+        };
+    }
+
+    private long wantedMessages() {
+        long desired = 0;
+        for (PullRequest request : waiting) {
+            desired += request.messagesLeft;
+        }
+        return desired;
+    }
+
+    /** How many requests wait whose reply somebody listens to. */
+    public int count() {
+        int count = 0;
+        for (PullRequest request : waiting) {
+            count += isWanted(request) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /**
+     * The next request that may get a message and that somebody still listens to; null where there is none. Looks for
+     * listeners once per {@code nowNanos}.
+     *
+     * @param pending messages that weren't delivered yet
+     * @param ackPending messages that wait for an ack
+     */
+    public @Nullable PullRequest next(long pending, long ackPending, long nowNanos) {
+        return config.priority().policy() == PriorityPolicy.NONE
+                ? first(nowNanos)
+                : preferred(pending, ackPending, nowNanos);
+    }
+
+    /**
+     * Lets requests go ahead of those whose way is full. Returns false where the next message would take a full way all the same:
+     * a priority policy knows no turns.
+     */
+    public boolean findRoom() {
+        if (config.priority().policy() != PriorityPolicy.NONE) {
+            return waiting.stream().allMatch(request -> outbox.hasRoom(account, request.reply));
+        }
+        for (int left = waiting.size(); left > 0; left--) {
+            if (outbox.hasRoom(account, waiting.getFirst().reply)) {
+                return true;
+            }
+            waiting.addLast(waiting.removeFirst());
+        }
+        return waiting.isEmpty();
+    }
+
+    private @Nullable PullRequest preferred(long pending, long ackPending, long nowNanos) {
+        PullRequest best = null;
+        for (PullRequest request : waiting.toArray(new PullRequest[0])) {
+            if (request.desiredAtNanos != nowNanos && !isWanted(request)) {
+                waiting.remove(request);
+                continue;
+            }
+            request.desiredAtNanos = nowNanos;
+            if (isOfFormerClient(request)) {
+                end(request, StatusHeaders.WRONG_PIN_ID, true);
+            } else if (isEligible(request.claim, request.pinId, pending, ackPending) && isBefore(request, best)) {
+                best = request;
+            }
+        }
+        return best;
+    }
+
+    private boolean isOfFormerClient(PullRequest request) {
+        return config.priority().policy() == PriorityPolicy.PINNED_CLIENT
+                && !request.pinId.isEmpty()
+                && !pinned.is(request.pinId);
+    }
+
+    private boolean isBefore(PullRequest request, @Nullable PullRequest best) {
+        return best == null
+                || config.priority().policy() == PriorityPolicy.PRIORITIZED && rank(request.claim) < rank(best.claim);
+    }
+
+    /** Requests that couldn't name a priority come last. */
+    private static int rank(Claim claim) {
+        return claim.isPlain() ? Integer.MAX_VALUE : claim.priority();
+    }
+
+    private @Nullable PullRequest first(long nowNanos) {
+        while (!waiting.isEmpty()) {
+            PullRequest request = waiting.peekFirst();
+            if (request.desiredAtNanos == nowNanos || isWanted(request)) {
+                request.desiredAtNanos = nowNanos;
+                return request;
+            }
+            waiting.pollFirst();
+        }
+        return null;
+    }
+
+    /** The first request in line took a message: it goes to the end, or leaves where it has all it asked for. */
+    public void reserved(PullRequest request, long bytes) {
+        request.reserve(bytes);
+        waiting.remove(request);
+        boolean isSpent = request.hasByteBudget && request.bytesLeft <= 0;
+        if (request.messagesLeft > 0 && !isSpent) {
+            waiting.addLast(request);
+            return;
+        }
+        boolean tellsCompleted = request.hasByteBudget && request.messagesLeft <= 0 && request.bytesLeft > 0;
+        request.end(tellsCompleted ? StatusHeaders.BATCH_COMPLETED : "", true);
+        ending.addLast(request);
+    }
+
+    /** Whether the request waits, and no other client does: then nobody can tell whether the requests take turns. */
+    public boolean isOnlyClient(PullRequest request) {
+        for (PullRequest other : waiting) {
+            if (!other.reply.equals(request.reply)) {
+                return false;
+            }
+        }
+        return !request.isEnding;
+    }
+
+    /** A reserved message left. */
+    public void handedOver(PullRequest request, long nowNanos) {
+        request.outstanding--;
+        request.lastSentAtNanos = nowNanos;
+        finish(request);
+    }
+
+    /** A reserved message doesn't come: the request waits on, unless its time is over. */
+    public void gaveBack(PullRequest request, long bytes) {
+        request.giveBack(bytes);
+        boolean wasCompleted =
+                request.isEnding && (request.ending.isEmpty() || request.ending.equals(StatusHeaders.BATCH_COMPLETED));
+        if (wasCompleted && ending.remove(request)) {
+            request.isEnding = false;
+            request.ending = "";
+            waiting.addFirst(request);
+            nextDeadlineNanos = Math.min(nextDeadlineNanos, request.nextDeadlineNanos());
+        } else {
+            finish(request);
+        }
+    }
+
+    /** Forgets a request whose reply subject has no listener. */
+    public void drop(PullRequest request) {
+        waiting.remove(request);
+        ending.remove(request);
+        request.end("", false);
+    }
+
+    /** The next message doesn't fit in what is left of the request's bytes. */
+    public void endOversized(PullRequest request) {
+        end(request, StatusHeaders.SIZE_EXCEEDS_MAX_BYTES, true);
+    }
+
+    /** There is nothing to deliver: those that don't wait are answered. */
+    public void endReached() {
+        for (PullRequest request : waiting.toArray(new PullRequest[0])) {
+            if (request.noWait && (!request.expires || request.planned > 0)) {
+                end(request, StatusHeaders.NO_MESSAGES, false);
+            }
+        }
+    }
+
+    private void end(PullRequest request, String status, boolean showsPending) {
+        waiting.remove(request);
+        request.end(status, showsPending);
+        ending.addLast(request);
+        finish(request);
+    }
+
+    private void finish(PullRequest request) {
+        if (request.isEnding && request.outstanding <= 0 && ending.remove(request) && !request.ending.isEmpty()) {
+            send(
+                    request.reply,
+                    request.endingShowsPending
+                            ? StatusHeaders.withPending(
+                                    request.ending, request.isUncounted ? 0 : request.messagesLeft, request.bytesLeft)
+                            : StatusHeaders.plain(request.ending));
+        }
+    }
+
+    /** Times out requests and sends heartbeats. Returns true where a request waited until now. */
+    public boolean tick(long nowNanos, long lastConsumerSequence, long lastStreamSequence) {
+        if (nowNanos < nextDeadlineNanos) {
+            return false;
+        }
+        boolean hadWaiting = !waiting.isEmpty();
+        for (PullRequest request : waiting.toArray(new PullRequest[0])) {
+            if (nowNanos >= request.expiresAtNanos) {
+                end(request, StatusHeaders.REQUEST_TIMEOUT, true);
+            } else if (nowNanos >= request.nextDeadlineNanos()) {
+                request.lastSentAtNanos = nowNanos;
+                send(request.reply, StatusHeaders.idleHeartbeat(lastConsumerSequence, lastStreamSequence, ""));
+            }
+        }
+        nextDeadlineNanos = Long.MAX_VALUE;
+        for (PullRequest request : waiting) {
+            nextDeadlineNanos = Math.min(nextDeadlineNanos, request.nextDeadlineNanos());
+        }
+        return hadWaiting;
+    }
+
+    public long nextDeadlineNanos() {
+        return nextDeadlineNanos;
+    }
+
+    /** Ends all with a status, for no messages come any more. */
+    public void endAll(String status, boolean showsPending) {
+        for (PullRequest request : waiting) {
+            send(
+                    request.reply,
+                    showsPending
+                            ? StatusHeaders.withPending(status, request.messagesLeft, request.bytesLeft)
+                            : StatusHeaders.plain(status));
+        }
+        for (PullRequest request : ending) {
+            send(request.reply, StatusHeaders.plain(request.ending.isEmpty() ? status : request.ending));
+        }
+        waiting.clear();
+        ending.clear();
+    }
+
+    private void dropUninterested() {
+        for (Iterator<PullRequest> each = waiting.iterator(); each.hasNext(); ) {
+            if (!isWanted(each.next())) {
+                each.remove();
+            }
+        }
+    }
+
+    private boolean isWanted(PullRequest request) {
+        return outbox.hasInterest(account, request.reply, null);
+    }
+
+    private void send(String reply, Bytes headers) {
+        outbox.deliver(account, reply, null, reply, "", headers, Bytes.EMPTY);
+    }
+}

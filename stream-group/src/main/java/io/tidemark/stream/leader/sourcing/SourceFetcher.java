@@ -1,0 +1,334 @@
+package io.tidemark.stream.leader.sourcing;
+
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.View;
+import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.command.StreamRequest.MessageSelector;
+import io.tidemark.stream.command.StreamResponse.Messages;
+import io.tidemark.stream.command.StreamResponse.OriginStatus;
+import io.tidemark.stream.leader.context.LeaderLog;
+import io.tidemark.stream.leader.context.LeaderScope;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.SourceHeader;
+import io.tidemark.stream.model.message.StoredMessage;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectMapper;
+import io.tidemark.stream.model.subject.SubjectTransform;
+import io.tidemark.stream.port.SourceStreams;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.SourcePositions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies one other stream into this one: reads a page, has it stored, reads the next. How far it has got is known by what is
+ * stored, so the next leader goes on behind it, and nothing is copied twice. Where nothing new is there, the other stream's
+ * leader answers once something is. Where this stream is full, the copying waits for room. Owned by the leader's thread.
+ */
+final class SourceFetcher {
+    private static final int PAGE_MESSAGES = 2_000;
+    private static final int PAGE_BYTES = 256 << 10;
+    /** What makes room usually makes more of it in the next moments. */
+    private static final long ROOM_NANOS = 50_000_000L;
+
+    private static final MessageSelector FIRST_MESSAGE =
+            new MessageSelector(MessageSelector.Kind.NEXT, 1, 0, List.of(), 1, 0, 0, 0);
+    private static final long RETRY_NANOS = 1_000_000_000L;
+
+    /** No origin has this id: whichever answers next is looked at anew. */
+    private static final String UNSURE = "?";
+
+    private final LeaderScope scope;
+    private final LeaderLog log;
+    private final SourceReader.Origin origin;
+    private final StreamSource source;
+    private final boolean isMirror;
+    private final List<String> subjects;
+    private final List<Renaming> renamings;
+    private final LongSupplier nowNanos;
+
+    /** Tells the origin from others that had its name before; empty as long as it wasn't heard. */
+    private String originId = "";
+
+    private long next;
+    private long recorded;
+    private boolean isBusy;
+    private boolean isClosed;
+    private long readAtNanos = Long.MIN_VALUE;
+    private boolean awaitsRoom;
+    private long lag;
+    private long heardAtNanos = -1;
+    private int failures;
+    private String error = "";
+
+    /** A transform of the source, taken apart. */
+    private record Renaming(Subject source, Optional<SubjectMapper> mapper) {
+        static Renaming of(SubjectTransform transform) {
+            return new Renaming(new Subject(SubjectMapper.sourceOf(transform)), SubjectMapper.of(transform));
+        }
+    }
+
+    /** {@code recorded}: the last sequence that was copied, as the log says; 0 where none was. */
+    SourceFetcher(
+            LeaderScope scope,
+            LeaderLog log,
+            SourceReader origins,
+            StreamSource source,
+            boolean isMirror,
+            long recorded,
+            LongSupplier nowNanos) {
+        this.scope = scope;
+        this.log = log;
+        origin = origins.open(scope.account(), scope.config(), source);
+        this.source = source;
+        this.isMirror = isMirror;
+        this.recorded = recorded;
+        next = recorded > 0 ? recorded + 1 : source.startSequence();
+        subjects = source.subjects();
+        renamings = source.transforms().stream().map(Renaming::of).toList();
+        this.nowNanos = nowNanos;
+    }
+
+    void advance(long now) {
+        if (isBusy || now < readAtNanos) {
+            return;
+        }
+        isBusy = true;
+        awaitsRoom = false;
+        boolean isByTime = next == 0 && source.startTimeNanos() != 0;
+        MessageSelector selector = new MessageSelector(
+                isByTime ? MessageSelector.Kind.SINCE : MessageSelector.Kind.AWAITED,
+                next,
+                isByTime ? source.startTimeNanos() : newestMirroredNanos(),
+                subjects,
+                PAGE_MESSAGES,
+                PAGE_BYTES,
+                0,
+                0);
+        read(selector, this::arrived);
+    }
+
+    /** An answer may come after the stream has stopped to copy this one: it is dropped then. */
+    private void read(MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then) {
+        origin.read(selector, (page, failure) -> {
+            if (!isClosed) {
+                then.accept(page, failure);
+            }
+        });
+    }
+
+    private void arrived(SourceStreams.@Nullable Page read, @Nullable Throwable failure) {
+        long now = nowNanos.getAsLong();
+        if (read == null) {
+            // One that is created a moment later isn't missing.
+            error = failures++ == 0 || failure == null ? "" : String.valueOf(failure.getMessage());
+            pause(now, RETRY_NANOS);
+            return;
+        }
+        error = "";
+        failures = 0;
+        heardAtNanos = now;
+        if (!isMirror && !read.origin().equals(originId) && isOther(read.origin())) {
+            read(FIRST_MESSAGE, this::beginAnew);
+            return;
+        }
+        Messages page = read.messages();
+        lag = page.pending();
+        if (page.messages().isEmpty()) {
+            // What doesn't pass the filter isn't looked at again.
+            next = Math.max(next, page.lastSequence() + 1);
+            pause(now, 0);
+            return;
+        }
+        long last = page.messages().get(page.messages().size() - 1).sequence();
+        log.propose(isMirror ? placed(page.messages()) : taken(page.messages(), last), (reply, lost) -> {
+            if (isClosed) {
+                return;
+            }
+            long later = nowNanos.getAsLong();
+            if (reply instanceof StreamReply.Done) {
+                // The log passes over a page that doesn't follow what it has, as when an earlier one was stored after
+                // all.
+                recorded = isMirror ? last : copied(originId);
+                next = Math.max(next, recorded + 1);
+                pause(later, 0);
+            } else if (reply instanceof StreamReply.Refused refused) {
+                refused(refused.reason(), page);
+                pause(later, RETRY_NANOS);
+            } else {
+                error = "not stored: " + (lost == null ? reply : lost.getMessage());
+                pause(later, RETRY_NANOS);
+            }
+        });
+    }
+
+    /** What there was room for is stored. A stream that is full by its own limits works as it was told to: that is no error. */
+    private void refused(Rejected reason, Messages page) {
+        recorded = isMirror ? lastStored() : copied(originId);
+        if (recorded > 0) {
+            next = Math.max(next, recorded + 1);
+        }
+        lag = page.pending()
+                + page.messages().stream()
+                        .filter(message -> message.sequence() > recorded)
+                        .count();
+        awaitsRoom = reason.error() == JetStreamApiError.STORE_FAILED;
+        error = awaitsRoom ? "" : "not stored: " + reason.description();
+    }
+
+    /** By this a consumer's origin tells what the mirror has from what a later stream of that name holds under the same sequences. */
+    private long newestMirroredNanos() {
+        if (!isMirror || recorded == 0) {
+            return 0;
+        }
+        try (View view = log.localView()) {
+            return new StreamReader(view, scope.stream()).lastTimeNanos();
+        }
+    }
+
+    private long lastStored() {
+        try (View view = log.localView()) {
+            return new StreamReader(view, scope.stream()).lastSequence();
+        }
+    }
+
+    /** Messages of this stream have gone. */
+    void madeRoom(long now) {
+        if (awaitsRoom) {
+            readAtNanos = Math.min(readAtNanos, now + ROOM_NANOS);
+        }
+    }
+
+    /** Returns whether another stream than before has the origin's name. Otherwise it is known from then on. */
+    private boolean isOther(String newOriginId) {
+        boolean isOther = !originId.isEmpty() || copied(newOriginId) != recorded;
+        if (!isOther) {
+            originId = newOriginId;
+        }
+        return isOther;
+    }
+
+    private long copied(String ofOrigin) {
+        try (View view = log.localView()) {
+            return SourcePositions.read(view, scope.stream(), source.key(), ofOrigin);
+        }
+    }
+
+    /** Nothing of this origin was copied, unless it is the former one out of a backup: then it has messages from before. */
+    private void beginAnew(SourceStreams.@Nullable Page first, @Nullable Throwable failure) {
+        if (first == null) {
+            pause(nowNanos.getAsLong(), RETRY_NANOS);
+            return;
+        }
+        originId = first.origin();
+        recorded = copied(originId);
+        boolean isRestored =
+                first.messages().messages().stream().anyMatch(message -> message.timeNanos() < first.createdAtNanos());
+        if (recorded > 0) {
+            next = recorded + 1;
+        } else if (!isRestored) {
+            next = source.startSequence();
+        } else {
+            read(
+                    new MessageSelector(MessageSelector.Kind.SINCE, 0, first.createdAtNanos(), List.of(), 1, 0, 0, 0),
+                    this::resumeBehindBackup);
+            return;
+        }
+        pause(nowNanos.getAsLong(), 0);
+    }
+
+    /** The backup may end before what was copied of the former stream: its sequences behind that are new messages'. */
+    private void resumeBehindBackup(SourceStreams.@Nullable Page since, @Nullable Throwable failure) {
+        if (since == null) {
+            originId = UNSURE;
+            pause(nowNanos.getAsLong(), RETRY_NANOS);
+            return;
+        }
+        Messages page = since.messages();
+        next = Math.min(
+                next,
+                page.messages().isEmpty()
+                        ? page.lastSequence() + 1
+                        : page.messages().get(0).sequence());
+        pause(nowNanos.getAsLong(), 0);
+    }
+
+    private void pause(long now, long nanos) {
+        isBusy = false;
+        readAtNanos = now + nanos;
+    }
+
+    private StreamCommand placed(List<StoredMessage> messages) {
+        MessageBlock.Builder builder = new MessageBlock.Builder(PAGE_BYTES);
+        List<SequenceRange> places = new ArrayList<>();
+        for (StoredMessage message : messages) {
+            Bytes headers = HeaderBlock.without(message.headers(), SourceFetcher::isOfItsPublish);
+            builder.add(Bytes.utf8(subject(message)), headers, message.payload())
+                    .at(message.timeNanos());
+            SequenceRange last = places.isEmpty() ? null : places.get(places.size() - 1);
+            if (last != null && last.last() + 1 == message.sequence()) {
+                places.set(places.size() - 1, new SequenceRange(last.first(), message.sequence()));
+            } else {
+                places.add(new SequenceRange(message.sequence(), message.sequence()));
+            }
+        }
+        return new StreamCommand.Place(builder.build(), places, 0, true);
+    }
+
+    private StreamCommand taken(List<StoredMessage> messages, long last) {
+        MessageBlock.Builder builder = new MessageBlock.Builder(PAGE_BYTES);
+        for (StoredMessage message : messages) {
+            Bytes headers = HeaderBlock.without(
+                    message.headers(), name -> isOfItsPublish(name) || name.equals(SourceHeader.HEADER));
+            builder.add(
+                    Bytes.utf8(subject(message)),
+                    HeaderBlock.with(
+                            headers,
+                            SourceHeader.HEADER,
+                            SourceHeader.of(source, message.sequence(), message.subject(), originId)
+                                    .toString()),
+                    message.payload());
+        }
+        return new StreamCommand.Take(source.key(), recorded, builder.build(), last, originId, true);
+    }
+
+    private static boolean isOfItsPublish(String header) {
+        return header.startsWith("Nats-Expected-") || header.startsWith("Nats-Batch-");
+    }
+
+    /** Under the first transform that takes it. */
+    private String subject(StoredMessage message) {
+        for (Renaming renaming : renamings) {
+            if (renaming.source().matches(message.subject())) {
+                return renaming.mapper()
+                        .map(mapper -> mapper.map(message.subject(), scope.random()::nextInt))
+                        .orElse(message.subject());
+            }
+        }
+        return message.subject();
+    }
+
+    void close() {
+        isClosed = true;
+        origin.close();
+    }
+
+    long nextDeadlineNanos() {
+        return isBusy ? Long.MAX_VALUE : readAtNanos;
+    }
+
+    OriginStatus status() {
+        long silentNanos = heardAtNanos == -1 ? -1 : nowNanos.getAsLong() - heardAtNanos;
+        return new OriginStatus(source, isMirror, lag, silentNanos, recorded, error);
+    }
+}

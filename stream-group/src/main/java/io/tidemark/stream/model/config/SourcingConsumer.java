@@ -1,0 +1,93 @@
+package io.tidemark.stream.model.config;
+
+import io.tidemark.stream.model.ShortHash;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The consumer that the server makes on a work queue or an interest stream for a stream that copies it, so that messages stay
+ * until they are copied. Name and metadata are nats-server's: one that comes with its backup goes on.
+ *
+ * @param metadata names the copy
+ */
+public record SourcingConsumer(String name, Map<String, String> metadata, StreamSource source) {
+    private static final String OF_MIRROR = "_nats.mirror.";
+    private static final String OF_SOURCE = "_nats.src.";
+
+    /**
+     * The consumer for one origin of a copy. Its name depends on whether the copy has more sources of that origin; one that is
+     * there keeps its name when that changes.
+     *
+     * @param domain empty for none
+     * @param present the origin's consumers
+     */
+    public static SourcingConsumer of(
+            String account, String domain, StreamConfig copy, StreamSource source, DesiredConsumers present) {
+        boolean isMirror = copy.origins().mirror() != null;
+        String id = ShortHash.of(copy.name() + " " + account + (domain.isEmpty() ? "" : " " + domain));
+        String name = isMirror ? "JS_MIRROR_" + id : nameOfSource(id, copy, source, present);
+        String prefix = isMirror ? OF_MIRROR : OF_SOURCE;
+        Map<String, String> metadata = new TreeMap<>(Map.of(prefix + "stream", copy.name(), prefix + "acc", account));
+        if (!domain.isEmpty()) {
+            metadata.put(prefix + "domain", domain);
+        }
+        return new SourcingConsumer(name, metadata, source);
+    }
+
+    private static String nameOfSource(String id, StreamConfig copy, StreamSource source, DesiredConsumers present) {
+        String alone = "JS_SRC_" + ShortHash.of(id);
+        String amongOthers = "JS_SRC_" + ShortHash.of(id + " " + source.key());
+        List<StreamSource> namesakes = copy.origins().sources().stream()
+                .filter(other -> other.name().equals(source.name()))
+                .toList();
+        DesiredConsumer former = present.get(alone);
+        boolean inherits = former != null
+                && namesakes.stream()
+                        .filter(other -> other.subjects().equals(former.config().filterSubjects()))
+                        .limit(1)
+                        .anyMatch(source::equals);
+        return !present.containsKey(amongOthers) && (namesakes.size() == 1 || inherits) ? alone : amongOthers;
+    }
+
+    /** Whether a consumer is of this kind: it counts against no limit, and shares a work queue's messages with others. */
+    public static boolean isOne(ConsumerConfig config) {
+        return config.ackPolicy() == ConsumerConfig.AckPolicy.FLOW_CONTROL
+                && (config.metadata().containsKey(OF_MIRROR + "stream")
+                        || config.metadata().containsKey(OF_SOURCE + "stream"));
+    }
+
+    /** What the origin is asked for. */
+    public ConsumerConfigRequest request(ConsumerConfig.Start start, String deliverSubject) {
+        ConsumerConfig none = ConsumerConfigRequest.EMPTY;
+        List<String> subjects = source.subjects();
+        boolean isSingle = subjects.size() == 1;
+        ConsumerConfig raw = new ConsumerConfig(
+                name,
+                none.namedBy(),
+                none.description(),
+                start,
+                ConsumerConfig.AckPolicy.FLOW_CONTROL,
+                none.ackWaitNanos(),
+                none.maxDeliver(),
+                none.backoffNanos(),
+                isSingle ? List.of() : subjects,
+                none.filterForm(),
+                none.replayPolicy(),
+                none.rateLimitBitsPerSecond(),
+                none.sampleFrequency(),
+                none.maxAckPending(),
+                none.headersOnly(),
+                none.pull(),
+                new ConsumerConfig.Push(deliverSubject, "", 0, true),
+                none.inactiveThresholdNanos(),
+                none.replicas(),
+                none.memoryStorage(),
+                none.direct(),
+                metadata,
+                none.priority(),
+                none.pauseUntilNanos());
+        return new ConsumerConfigRequest(
+                raw, name, isSingle ? subjects.get(0) : "", start.timeNanos() != 0, false, List.of());
+    }
+}

@@ -1,0 +1,92 @@
+package io.tidemark.stream.model.message;
+
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.stream.model.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raw header blocks: {@code NATS/1.0}, a line {@code Name: value} for each header, an empty line. Names are case-sensitive.
+ * An empty block has no headers.
+ */
+public final class HeaderBlock {
+    private static final String VERSION = "NATS/1.0\r\n";
+    private static final String END = "\r\n";
+
+    private HeaderBlock() {}
+
+    /** The first value of the header, without blanks around it; null where it isn't there. */
+    public static @Nullable String value(Bytes block, String name) {
+        for (String line : lines(block)) {
+            if (isOf(line, name)) {
+                return Text.strip(line.substring(name.length() + 1));
+            }
+        }
+        return null;
+    }
+
+    /** Whether it ends with an empty line. Nobody checks that of a client's block, and lines that are added cut another one short. */
+    public static boolean isTerminated(Bytes block) {
+        return block.slice(Math.max(0, block.size() - 2 * END.length()), block.size())
+                .utf8()
+                .equals(END + END);
+    }
+
+    /** The block with one header more. */
+    public static Bytes with(Bytes block, String name, String value) {
+        return withLines(block, name + ": " + value + END);
+    }
+
+    /** The block with more lines behind its own, each of which is ended by CRLF. */
+    public static Bytes withLines(Bytes block, String lines) {
+        BytesWriter writer = new BytesWriter(block.size() + lines.length() + 16);
+        if (block.size() < END.length()) {
+            writer.utf8(VERSION);
+        } else {
+            writer.bytes(block.slice(0, block.size() - END.length()));
+        }
+        return writer.utf8(lines + END).toBytes();
+    }
+
+    /** The block with this value in the place of the header's first one. */
+    public static Bytes replace(Bytes block, String name, String value) {
+        StringBuilder text = new StringBuilder(VERSION);
+        boolean isReplaced = false;
+        for (String line : lines(block)) {
+            boolean isWanted = !isReplaced && isOf(line, name);
+            text.append(isWanted ? name + ": " + value : line).append(END);
+            isReplaced |= isWanted;
+        }
+        return Bytes.utf8(text.append(END).toString());
+    }
+
+    /** The block without the headers whose names pass; empty where none is left. */
+    public static Bytes without(Bytes block, Predicate<String> names) {
+        StringBuilder text = new StringBuilder(VERSION);
+        for (String line : lines(block)) {
+            int colon = line.indexOf(':');
+            if (colon < 0 || !names.test(line.substring(0, colon))) {
+                text.append(line).append(END);
+            }
+        }
+        return text.length() == VERSION.length()
+                ? Bytes.EMPTY
+                : Bytes.utf8(text.append(END).toString());
+    }
+
+    private static boolean isOf(String line, String name) {
+        return line.length() > name.length() && line.charAt(name.length()) == ':' && line.startsWith(name);
+    }
+
+    private static String[] lines(Bytes block) {
+        if (block.size() <= VERSION.length() + END.length()) {
+            return new String[0];
+        }
+        String text = new String(block.array(), block.offset(), block.size(), StandardCharsets.UTF_8);
+        int first = text.indexOf(END) + END.length();
+        return text.substring(first, Math.max(first, text.length() - 2 * END.length()))
+                .split(END);
+    }
+}

@@ -1,0 +1,54 @@
+package io.tidemark.stream.state;
+
+import io.tidemark.raft.ReplicaExtent;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesReader;
+import io.tidemark.storage.Cursor;
+import io.tidemark.storage.Reads;
+import io.tidemark.stream.state.table.BlockInfo;
+import io.tidemark.stream.state.table.GroupRows;
+import io.tidemark.stream.state.table.StreamTables;
+import io.tidemark.stream.state.table.Totals;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** How much a group's content holds of each stream. It reads few rows, and doesn't expect them to fit each other. */
+public final class ReplicaExtents {
+    private ReplicaExtents() {}
+
+    public static Map<Integer, ReplicaExtent> of(Reads content) {
+        Map<Integer, ReplicaExtent> holdings = new TreeMap<>();
+        for (Bytes from = StreamTables.prefix(GroupRows.STREAM + 1); from != null; ) {
+            int stream;
+            try (Cursor rows = content.scan(StreamTables.STATE, from, null)) {
+                if (!rows.next()) {
+                    break;
+                }
+                stream = new BytesReader(rows.key()).i32();
+            }
+            Totals totals = Totals.read(content, stream);
+            boolean hasStopped =
+                    content.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.STOP_ROW)) != null;
+            holdings.put(
+                    stream,
+                    new ReplicaExtent(
+                            totals.lastSequence, totals.messages, oldestTimeNanos(content, stream), hasStopped));
+            from = StreamTables.prefix(stream).prefixEnd();
+        }
+        return holdings;
+    }
+
+    /** Of the first block, which may begin with messages that are gone. */
+    private static long oldestTimeNanos(Reads content, int stream) {
+        Bytes prefix = StreamTables.prefix(stream);
+        try (Cursor blocks = content.scan(StreamTables.BLOCK_INFO, prefix, prefix.prefixEnd())) {
+            if (!blocks.next()) {
+                return 0;
+            }
+            long firstSequence = new BytesReader(
+                            blocks.key().slice(prefix.size(), blocks.key().size()))
+                    .i64();
+            return BlockInfo.decode(firstSequence, blocks.value()).timeNanos();
+        }
+    }
+}

@@ -1,0 +1,526 @@
+package io.tidemark.stream.state.append;
+
+import io.tidemark.raft.Position;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.ApplyVersion;
+import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamEffect;
+import io.tidemark.stream.command.StreamEffect.Cause;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.command.StreamReply.Exceptional;
+import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.Text;
+import io.tidemark.stream.model.ZoneOffsets;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.state.append.Overlay.Touched;
+import io.tidemark.stream.state.append.StoredForm.Rewritten;
+import io.tidemark.stream.state.content.StreamContent;
+import io.tidemark.stream.state.header.MessageTtl;
+import io.tidemark.stream.state.header.PublishHeaders;
+import io.tidemark.stream.state.removal.Eviction;
+import io.tidemark.stream.state.removal.IncrementalRemoval;
+import io.tidemark.stream.state.removal.Removal;
+import io.tidemark.stream.state.table.BlockInfo;
+import io.tidemark.stream.state.table.DueTable;
+import io.tidemark.stream.state.table.Limits;
+import io.tidemark.stream.state.table.StagedBatches;
+import io.tidemark.stream.state.table.SubjectSummary.Place;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends messages to a stream: what publishers sent is judged first, each message against all before it; what the stream
+ * itself makes or takes from elsewhere isn't. The accepted ones are written as one block, or as several where something
+ * between them (a skipped sequence, a roll-up, a gap) has to happen in order. One command's. Hot path.
+ */
+public final class Appender {
+    private static final long MAX_BLOCK_BYTES = 1 << 20;
+
+    private final StreamContent content;
+    private final StreamConfig config;
+    private final Position position;
+    private final WriteBatch batch;
+    private final List<StreamEffect> effects;
+    private final List<Exceptional> exceptions = new ArrayList<>();
+    private final boolean judgesTotals;
+    private final MessageBlock frame;
+    private final Overlay overlay;
+    private final PublishValidator validate;
+    private final StoredForm form;
+    private final Eviction eviction;
+    private final boolean isRepublished;
+    /** How many of the first messages the stream's account has room for. */
+    private int hasRoomFor = Integer.MAX_VALUE;
+
+    private long firstAccepted;
+    private int accepted;
+
+    private final List<Bytes> overLimit = new ArrayList<>();
+    /** Schedules that were the last time due. */
+    private final List<Long> ended = new ArrayList<>();
+
+    private @Nullable Touched near;
+    private boolean isNearMine;
+    private Bytes nearSubject = Bytes.EMPTY;
+    private final BitSet run = new BitSet();
+    private final BitSet ageless = new BitSet();
+    private final List<Long> previous = new ArrayList<>();
+    private final Map<Integer, Rewritten> rewritten = new LinkedHashMap<>();
+    private long runFirst;
+    private int runCount;
+    private long runBytes;
+
+    public Appender(
+            StreamContent content,
+            Position position,
+            MessageBlock frame,
+            WriteBatch batch,
+            List<StreamEffect> effects) {
+        this.content = content;
+        this.position = position;
+        this.frame = frame;
+        this.batch = batch;
+        this.effects = effects;
+        config = content.config;
+        judgesTotals = Limits.judgesTotals(config);
+        overlay = new Overlay(content, batch);
+        validate = new PublishValidator(content, position, batch, overlay, PublishValidator.Scope.SINGLE);
+        form = new StoredForm(content, position, batch);
+        eviction = new Eviction(content, position, batch, effects);
+        isRepublished = config.features().republish() != null;
+    }
+
+    /** Takes what publishers sent: the frame's messages. */
+    public FrameOutcome.Appended append(FrameOperation.Append given) {
+        hasRoomFor = frame.count() - given.tooMany();
+        expireIds();
+        Chains chains = new Chains(given.chains());
+        MessageBlock.Walk walk = frame.walk();
+        while (walk.next()) {
+            Touched subject = touch(walk);
+            if (chains.isBroken(walk.index(), exceptions)) {
+                exceptions.add(
+                        new Exceptional.NotStored(walk.index(), JetStreamApiError.FAST_BATCH_UNKNOWN.rejected()));
+            } else if (isNearMine && !given.knowsFeatures() && PublishValidator.wasRefused(config, walk)) {
+                exceptions.add(new Exceptional.NotStored(
+                        walk.index(), JetStreamApiError.STREAM_INVALID_CONFIG.with("not supported then")));
+            } else if (isNearMine) {
+                take(walk, subject);
+            } else {
+                exceptions.add(new Exceptional.NotMine(walk.index()));
+            }
+        }
+        finish();
+        return new FrameOutcome.Appended(firstAccepted, accepted, exceptions);
+    }
+
+    /** Stores what the stream itself made: nobody is asked, and no subject is foreign. Limits and roll-ups hold. */
+    void appendOwn() {
+        MessageBlock.Walk walk = frame.walk();
+        while (walk.next()) {
+            accept(walk, overlay.touch(walk.subjectBytes()), PublishHeaders.of(walk));
+        }
+        finish();
+    }
+
+    /**
+     * Stores what other streams have stored before: only what is there already under its id is left out.
+     *
+     * @return the first that there is no room for, where {@code heedsLimits}: it isn't stored, and nothing behind it
+     */
+    public @Nullable Exceptional appendTaken(boolean heedsLimits) {
+        expireIdsOfCopies();
+        if (frame.count() > 0) {
+            Counters.noteSourcing(content, batch);
+        }
+        Exceptional refused = null;
+        MessageBlock.Walk walk = frame.walk();
+        while (refused == null && walk.next()) {
+            PublishHeaders headers = CopiedHeaders.sourced(content, walk);
+            if (!validate.isDuplicate(headers)) {
+                Touched subject = touchCopy(walk);
+                refused = heedsLimits ? validate.validateCopy(walk, subject, headers) : null;
+                if (refused == null) {
+                    accept(walk, subject, headers);
+                }
+            }
+        }
+        finish();
+        return refused;
+    }
+
+    /**
+     * Stores what consumers elsewhere gave up, all or none: then it returns why. Its headers are kept, but ask nothing of
+     * this stream.
+     */
+    public @Nullable Rejected appendDeadLetters() {
+        MessageBlock.Walk letter = frame.walk();
+        while (content.follows(ApplyVersion.FORMAT_7) && letter.next()) {
+            if (validate.validateSize(letter) instanceof Exceptional.NotStored refused) {
+                return refused.reason();
+            }
+        }
+        return appendWhole(walk -> PublishHeaders.NONE);
+    }
+
+    /** Stores all messages of an atomic batch, or none: then it returns why. */
+    @Nullable
+    Rejected appendBatch() {
+        return appendWhole(PublishHeaders::of);
+    }
+
+    private @Nullable Rejected appendWhole(Function<MessageBlock.Walk, PublishHeaders> headersOf) {
+        Rejected refusal = AtomicBatchValidator.refusal(content, position, batch, frame, headersOf);
+        if (refusal == null) {
+            MessageBlock.Walk walk = frame.walk();
+            while (walk.next()) {
+                accept(walk, touch(walk), headersOf.apply(walk));
+            }
+            finish();
+        }
+        return refusal;
+    }
+
+    /**
+     * Stores messages under sequences, and with the times, that they got elsewhere. A message whose place lies at or below
+     * the stream's last sequence is there already, or has gone since, and is passed over: the same messages may come again.
+     * Nothing is judged but, where {@code heedsLimits}, whether there is room.
+     *
+     * @param places one sequence for each message of the frame, ascending, perhaps with gaps
+     * @param lastSequence the stream goes on behind this one at least
+     * @return the first that there is no room for: it isn't stored, and nothing behind it
+     */
+    public @Nullable Exceptional place(List<SequenceRange> places, long lastSequence, boolean heedsLimits) {
+        expireIdsOfCopies();
+        Counters.noteRestored(content, batch, frame);
+        Exceptional refused = null;
+        MessageBlock.Walk walk = frame.walk();
+        for (SequenceRange range : places) {
+            for (long sequence = range.first();
+                    refused == null && sequence <= range.last() && walk.next();
+                    sequence++) {
+                if (sequence > overlay.lastSequence()) {
+                    Touched subject = touchCopy(walk);
+                    PublishHeaders headers = CopiedHeaders.placed(content, walk, position.timeNanos());
+                    refused = heedsLimits ? validate.validateCopy(walk, subject, headers) : null;
+                    if (refused == null) {
+                        accept(walk, subject, headers, sequence);
+                    }
+                }
+            }
+        }
+        if (refused == null && lastSequence > overlay.lastSequence()) {
+            closeRun();
+            overlay.use(lastSequence, content.totals.lastTimeNanos);
+        }
+        finish();
+        return refused;
+    }
+
+    /** Forgets more ids than one command adds. */
+    private void expireIds() {
+        content.dedup.expire(batch, position.timeNanos(), config.duplicateWindowNanos(), 2);
+    }
+
+    private void expireIdsOfCopies() {
+        if (content.follows(ApplyVersion.FORMAT_6)) {
+            expireIds();
+        }
+    }
+
+    /** The stream's own transform holds for what it copies. A backup's subjects have passed it already. */
+    private Touched touchCopy(MessageBlock.Walk walk) {
+        boolean isMapped = form.isMapped() && content.follows(ApplyVersion.FORMAT_6) && !config.isBeingRestored();
+        return overlay.touch(isMapped ? form.subject(walk) : walk.subjectBytes());
+    }
+
+    private Touched touch(MessageBlock.Walk walk) {
+        Touched subject = near;
+        if (subject == null || !nearSubject.equals(walk.subjectBytes())) {
+            nearSubject = walk.subjectBytes();
+            isNearMine = content.takes(nearSubject.utf8());
+            subject = overlay.touch(form.subject(walk));
+            near = form.isMapped() ? null : subject; // a mapping may differ from message to message
+        }
+        return subject;
+    }
+
+    private void take(MessageBlock.Walk walk, Touched subject) {
+        PublishHeaders headers = PublishHeaders.of(walk);
+        Exceptional exception = validate.validateSize(walk);
+        if (exception != null) {
+            exceptions.add(exception);
+        } else if (headers.batchId != null) {
+            exceptions.add(hasRoom(walk) ? stage(walk, headers) : withoutRoom(walk));
+        } else {
+            exception = validate.validate(walk, subject, headers);
+            if (exception != null) {
+                exceptions.add(exception);
+            } else if (hasRoom(walk)) {
+                accept(walk, subject, headers);
+            } else {
+                exceptions.add(withoutRoom(walk));
+            }
+        }
+    }
+
+    private boolean hasRoom(MessageBlock.Walk walk) {
+        return walk.index() < hasRoomFor;
+    }
+
+    private static Exceptional withoutRoom(MessageBlock.Walk walk) {
+        return new Exceptional.NotStored(walk.index(), JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED.rejected());
+    }
+
+    private Exceptional stage(MessageBlock.Walk walk, PublishHeaders headers) {
+        int index = walk.index();
+        if (!config.permissions().allowAtomic()) {
+            return new Exceptional.NotStored(index, JetStreamApiError.ATOMIC_PUBLISH_DISABLED.rejected());
+        }
+        StagedBatches.Step step = content.batches.take(batch, position, headers, walk, stagedZone(headers), effects);
+        Rejected refusal = step.refused();
+        MessageBlock complete = step.complete();
+        if (complete != null) {
+            closeRun();
+            overlay.write(0, position.timeNanos());
+            near = null;
+            content.zones = content.zones.and(step.zones());
+            refusal = new Appender(content, position, complete, batch, effects).appendBatch();
+        }
+        if (refusal != null) {
+            return new Exceptional.NotStored(index, refusal);
+        }
+        return complete == null
+                ? new Exceptional.Staged(index)
+                : new Exceptional.Committed(
+                        index, String.valueOf(headers.batchId), complete.count(), content.totals.lastSequence);
+    }
+
+    /** A batch is judged by the entry that commits it, which doesn't carry the zones of the earlier messages. */
+    private @Nullable ZoneOffsets stagedZone(PublishHeaders headers) {
+        return headers.scheduleTimeZone == null || !content.follows(ApplyVersion.FORMAT_7)
+                ? null
+                : content.zones
+                        .known(headers.scheduleTimeZone, position.timeNanos())
+                        .orElse(null);
+    }
+
+    private void accept(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+        if (headers.schedule != null
+                && headers.rollup == null
+                && config.features().allowSchedules()) {
+            headers.rollup = "sub"; // a subject has one schedule
+        }
+        // A message that nobody is interested in closes the run without an eviction.
+        boolean mayExceedLimits =
+                runCount > 0 || !overLimit.isEmpty() || accepted > 0 && content.follows(ApplyVersion.FORMAT_7);
+        if (rollsUp(subject, headers) && subject.wanted && mayExceedLimits) {
+            // What is beyond the limits goes before the roll-up makes room, as if the messages had come one by one.
+            closeRun();
+            if (content.follows(ApplyVersion.FORMAT_6)) {
+                overlay.write(0, position.timeNanos()); // forgets summaries that the eviction may delete
+                near = null;
+            }
+            evict();
+            accept(walk, overlay.touch(subject.subject), headers, overlay.lastSequence() + 1);
+        } else {
+            accept(walk, subject, headers, overlay.lastSequence() + 1);
+        }
+    }
+
+    /** A roll-up of a subject without messages has nothing to do. */
+    private static boolean rollsUp(Touched subject, PublishHeaders headers) {
+        return headers.rollup != null
+                && (subject.count() > 0
+                        || Text.equalsIgnoreCase(headers.rollup, "all")
+                        || Subject.hasWildcard(subject.subject.utf8()));
+    }
+
+    private void accept(MessageBlock.Walk walk, Touched subject, PublishHeaders headers, long sequence) {
+        accepted++;
+        if (firstAccepted == 0) {
+            firstAccepted = sequence;
+        }
+        if (headers.messageId != null && isInDuplicateWindow(walk)) {
+            overlay.remember(Bytes.utf8(headers.messageId), sequence, position.timeNanos());
+        }
+        if (!subject.wanted) {
+            // Nobody is interested: the sequence is used up, nothing is stored.
+            closeRun();
+            overlay.use(sequence, position.timeNanos());
+            return;
+        }
+        boolean replaces = judgesTotals && isFull(subject);
+        String rollup = rollsUp(subject, headers) ? headers.rollup : null;
+        store(walk, subject, headers, sequence);
+        if (rollup != null) {
+            closeRun();
+            eviction.rollUp(rollup, subject.subject, sequence);
+            evict();
+        } else if (replaces) {
+            closeRunAndReplace();
+            evict();
+        }
+    }
+
+    /** A message that keeps the time it had elsewhere may have left the window long ago. */
+    private boolean isInDuplicateWindow(MessageBlock.Walk walk) {
+        long now = position.timeNanos();
+        long ageNanos = content.follows(ApplyVersion.FORMAT_6) ? Math.max(0, now - walk.timeNanos(now)) : 0;
+        return ageNanos < config.duplicateWindowNanos();
+    }
+
+    private boolean isFull(Touched subject) {
+        long max = config.limits().maxMessagesPerSubject();
+        return max > 0 && subject.count() >= max;
+    }
+
+    private void store(MessageBlock.Walk walk, Touched subject, PublishHeaders headers, long sequence) {
+        Touched into = subject;
+        if (runCount > 0 && (sequence != runFirst + runCount || runBytes > MAX_BLOCK_BYTES)) {
+            closeRun();
+            into = overlay.touch(subject.subject);
+        }
+        if (runCount == 0) {
+            runFirst = sequence;
+        }
+        content.totals.holdsOthers |= !isNearMine;
+        long timeNanos = walk.timeNanos(position.timeNanos());
+        long ttlNanos = form.ttlNanos(headers);
+        BigInteger sum = form.counterAfter(walk, into, headers);
+        Rewritten changed = form.rewrite(walk, into, headers, ttlNanos);
+        if (sum != null) {
+            exceptions.add(new Exceptional.Counted(walk.index(), sum.toString()));
+        }
+        int headerSize = walk.headerSize();
+        int payloadSize = walk.payloadSize();
+        if (changed != null) {
+            rewritten.put(walk.index(), changed);
+            headerSize = changed.headers().size();
+            payloadSize = changed.payload().size();
+        }
+        long size = Limits.messageBytes(config.storage(), into.subject.size(), headerSize, payloadSize);
+        if (ttlNanos == MessageTtl.NEVER) {
+            ageless.set(runCount);
+        } else if (ttlNanos > 0) {
+            content.due.add(batch, MessageTtl.expiresAt(timeNanos, ttlNanos), sequence, DueTable.Kind.EXPIRE);
+        }
+        if (headers.schedule != null && config.features().allowSchedules()) {
+            content.due.add(
+                    batch, Schedules.next(content, headers, position.timeNanos()), sequence, DueTable.Kind.PUBLISH);
+        } else if (Schedules.ends(headers) && config.features().allowSchedules()) {
+            ended.add(
+                    overlay.touch(Bytes.utf8(String.valueOf(headers.scheduler))).lastSequence());
+        }
+        if (isRepublished) {
+            previous.add(into.lastSequence());
+        }
+        overlay.use(sequence, timeNanos);
+        overlay.add(
+                into,
+                new Place(sequence, runFirst, size),
+                runCount,
+                headers.messageId == null ? Bytes.EMPTY : Bytes.utf8(headers.messageId));
+        run.set(walk.index());
+        runCount++;
+        runBytes += size;
+    }
+
+    /** Writes what was accepted since the last block. */
+    private void closeRun() {
+        if (runCount == 0) {
+            return;
+        }
+        MessageBlock block = runBlock();
+        content.blocks.append(
+                batch, BlockInfo.of(runFirst, runBytes, block, (BitSet) ageless.clone(), position), block);
+        long max = config.limits().maxMessagesPerSubject();
+        for (Touched subject : overlay.touched()) {
+            if (max > 0 && subject.isAdded() && subject.count() > max) {
+                overLimit.add(subject.subject);
+            }
+        }
+        overlay.write(runFirst, position.timeNanos());
+        effects.add(new StreamEffect.MessagesArrived(content.stream, runFirst, position.timeNanos(), block, previous));
+        run.clear();
+        ageless.clear();
+        previous.clear();
+        rewritten.clear();
+        runCount = 0;
+        runBytes = 0;
+        near = null;
+    }
+
+    /** As {@link #closeRun}. What a bucket's puts replace goes at once, without a look at the index or at blocks. */
+    private void closeRunAndReplace() {
+        boolean isPlain = runCount > 0 && overlay.knowsReplaced() && overLimit.isEmpty() && ended.isEmpty();
+        List<Place> replaced = isPlain ? overlay.indexLastOnly() : List.of();
+        closeRun();
+        eviction.removeReplaced(replaced);
+    }
+
+    private void finish() {
+        closeRunAndReplace();
+        overlay.write(0, position.timeNanos());
+        if (!ended.isEmpty()) {
+            Removal removal = new Removal(content, position, batch, effects);
+            ended.forEach(removal::mark);
+            removal.commit(Cause.PURGE);
+        }
+        evict();
+        content.dedup.flush(batch, position.timeNanos());
+        content.due.announce(effects);
+        long batchesExpireAt = content.batches.expiresAtNanos();
+        if (batchesExpireAt != Long.MAX_VALUE) {
+            effects.add(new StreamEffect.DueAt(content.stream, batchesExpireAt));
+        }
+        if (!content.totals.knowsPendingDeletes && content.follows(ApplyVersion.FORMAT_6)) {
+            new IncrementalRemoval(content, position, batch, effects).showPendingDeletes();
+        }
+        content.totals.write(batch, content.stream);
+    }
+
+    private MessageBlock runBlock() {
+        if (runCount == frame.count() && rewritten.isEmpty()) {
+            return frame;
+        }
+        MessageBlock.Builder builder = new MessageBlock.Builder(frame.bytes().size());
+        MessageBlock.Walk walk = frame.walk();
+        while (walk.next()) {
+            if (!run.get(walk.index())) {
+                continue;
+            }
+            Rewritten changed = rewritten.get(walk.index());
+            if (changed == null) {
+                builder.addRecord(walk.record());
+            } else {
+                builder.add(changed.subject(), changed.headers(), changed.payload());
+            }
+            if (frame.isTimed()) {
+                builder.at(walk.timeNanos(0));
+            }
+        }
+        return builder.build();
+    }
+
+    /** Removes what is too much after a block was written. */
+    private void evict() {
+        if (!overLimit.isEmpty()) {
+            // More than this frame brought is only there while a lowered limit is being carried out.
+            eviction.limitSubjects(overLimit, Math.max(content.maxRemoved, frame.count()));
+            overLimit.clear();
+        }
+        Eviction.evict(content, position, batch, effects, content.maxRemoved);
+    }
+}

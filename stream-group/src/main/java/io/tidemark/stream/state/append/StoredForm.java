@@ -1,0 +1,121 @@
+package io.tidemark.stream.state.append;
+
+import io.tidemark.raft.Position;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.Reads;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.HeaderBlock;
+import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.SourceHeader;
+import io.tidemark.stream.model.subject.SubjectMapper;
+import io.tidemark.stream.state.append.Overlay.Touched;
+import io.tidemark.stream.state.content.StreamContent;
+import io.tidemark.stream.state.header.CounterSources;
+import io.tidemark.stream.state.header.MessageTtl;
+import io.tidemark.stream.state.header.PublishHeaders;
+import java.math.BigInteger;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What a published message becomes when it is stored: its subject, headers, payload and how long it lives. One command's. */
+final class StoredForm {
+    private final StreamContent content;
+    private final StreamConfig config;
+    private final Position position;
+    private final Reads reads;
+    private final @Nullable SubjectMapper mapper;
+
+    StoredForm(StreamContent content, Position position, Reads reads) {
+        this.content = content;
+        this.position = position;
+        this.reads = reads;
+        config = content.config;
+        mapper = content.mapper();
+    }
+
+    /** A message that is stored otherwise than it came. */
+    record Rewritten(Bytes subject, Bytes headers, Bytes payload) {}
+
+    boolean isMapped() {
+        return mapper != null;
+    }
+
+    /** What the message's subject becomes. What is drawn depends on the message's place in the log only. */
+    Bytes subject(MessageBlock.Walk walk) {
+        if (mapper == null) {
+            return walk.subjectBytes();
+        }
+        SplitMix random = new SplitMix(position.index() << 20 ^ walk.index());
+        return Bytes.utf8(mapper.map(walk.subject(), random::nextInt));
+    }
+
+    /** How long the message lives; 0 for as long as the stream's limits say. Nothing is gone before its marker would be. */
+    long ttlNanos(PublishHeaders headers) {
+        if (headers.ttl == null || !config.permissions().allowMessageTtl()) {
+            return 0;
+        }
+        long ttlNanos = MessageTtl.nanos(headers.ttl);
+        boolean isRaised = ttlNanos > 0 && config.limits().maxMessagesPerSubject() != 1;
+        return isRaised ? Math.max(ttlNanos, config.features().deleteMarkerTtlNanos()) : ttlNanos;
+    }
+
+    /** The counter's value with the message's increment; null where it isn't one. The increment in a sourced
+     * message's {@code headers} becomes what it has added here. */
+    @Nullable
+    BigInteger counterAfter(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+        if (headers.counter == null || !config.features().allowCounter()) {
+            return null;
+        }
+        BigInteger before = Objects.requireNonNull(Counters.value(content, reads, subject));
+        BigInteger increment = Objects.requireNonNull(Counters.increment(content, headers.counter));
+        if (headers.streamSource != null && Counters.keepsSources(content)) {
+            SourceHeader origin = SourceHeader.parse(headers.streamSource).orElseThrow();
+            BigInteger sum = Objects.requireNonNull(Counters.sum(content, walk.payload()));
+            increment = Counters.contribute(content, reads, subject, origin, sum, increment);
+            headers.counter = increment.toString();
+        }
+        subject.counter = before.add(increment);
+        return subject.counter;
+    }
+
+    /** Null where the message is stored as it came. For counters, {@link #counterAfter} comes first. */
+    @Nullable
+    Rewritten rewrite(MessageBlock.Walk walk, Touched subject, PublishHeaders headers, long ttlNanos) {
+        if (headers == PublishHeaders.NONE && mapper == null && walk.headerSize() == 0) {
+            return null;
+        }
+        Bytes came = walk.headers();
+        Bytes stored = PublishHeaders.withoutStatus(came);
+        Bytes payload = walk.payload();
+        if (headers.ttl != null && ttlNanos > 0 && ttlNanos != MessageTtl.nanos(headers.ttl)) {
+            stored = HeaderBlock.replace(stored, "Nats-TTL", Long.toString(ttlNanos / 1_000_000_000L));
+        }
+        if (headers.schedule != null && HeaderBlock.value(stored, "Nats-Rollup") == null && headers.rollup != null) {
+            stored = HeaderBlock.with(stored, "Nats-Rollup", headers.rollup);
+        }
+        if (headers.counter != null && config.features().allowCounter()) {
+            payload = Counters.payload(Objects.requireNonNull(subject.counter));
+            if (Counters.keepsSources(content)) {
+                Bytes counted = headers.streamSource == null
+                        ? stored
+                        : HeaderBlock.replace(stored, "Nats-Incr", headers.counter);
+                return new Rewritten(subject.subject, withSources(counted, subject.counterSources), payload);
+            }
+        }
+        boolean isSame = stored.size() == came.size()
+                && stored.equals(came)
+                && payload.size() == walk.payloadSize()
+                && subject.subject.equals(walk.subjectBytes());
+        return isSame ? null : new Rewritten(subject.subject, stored, payload);
+    }
+
+    /** The sources that a message names when it comes aren't this counter's. */
+    private static Bytes withSources(Bytes headers, String sources) {
+        if (HeaderBlock.value(headers, CounterSources.HEADER) == null) {
+            return sources.isEmpty() ? headers : HeaderBlock.with(headers, CounterSources.HEADER, sources);
+        }
+        return sources.isEmpty()
+                ? HeaderBlock.without(headers, CounterSources.HEADER::equals)
+                : HeaderBlock.replace(headers, CounterSources.HEADER, sources);
+    }
+}

@@ -1,0 +1,368 @@
+package io.tidemark.stream.state.content;
+
+import io.tidemark.raft.Position;
+import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesWriter;
+import io.tidemark.storage.Reads;
+import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.ApplyVersion;
+import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamEffect;
+import io.tidemark.stream.command.StreamEffect.Cause;
+import io.tidemark.stream.command.StreamEffect.RemovedDelivery;
+import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.config.ConfigCodec;
+import io.tidemark.stream.model.config.ConsumerConfig;
+import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
+import io.tidemark.stream.model.config.SourcingConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.subject.FilterTree;
+import io.tidemark.stream.model.subject.SubjectFilter;
+import io.tidemark.stream.state.consumer.ConsumerDefinition;
+import io.tidemark.stream.state.consumer.ConsumerReader;
+import io.tidemark.stream.state.consumer.ConsumerSnapshot;
+import io.tidemark.stream.state.consumer.ConsumerTables;
+import io.tidemark.stream.state.consumer.ExhaustedMessages;
+import io.tidemark.stream.state.consumer.SequenceHolders;
+import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.StreamTables;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated consumers of one stream: what was delivered, what still awaits an ack. Called by {@code
+ * StreamStateMachine} within apply; the memory beside the table is a cache.
+ */
+public final class Consumers {
+    /** Of more subjects than this, apply doesn't look for the oldest last message: the consumer begins before it. */
+    private static final int MAX_WALKED = 10_000;
+
+    private final int stream;
+    private final Supplier<ApplyVersion> rules;
+    private final TreeMap<String, ConsumerState> byId = new TreeMap<>();
+    /** Which of them wait for acks, and of what. */
+    private SequenceHolders<ConsumerState> awaiting = new SequenceHolders<>();
+    /** The consumers by what they want. */
+    private final FilterTree<ConsumerState> interest = new FilterTree<>();
+    /** The consumer that needed the last message that was asked for: mostly it needs the next one, too. */
+    private @Nullable ConsumerState lastNeeder;
+
+    final ExhaustedMessages givenUp;
+    private long revision;
+    /** How many of them are a {@link SourcingConsumer}, which none becomes or ceases to be. */
+    private int sourcing;
+
+    /** @param rules of the entry that is being applied */
+    Consumers(int stream, Supplier<ApplyVersion> rules) {
+        this.rules = rules;
+        this.stream = stream;
+        givenUp = new ExhaustedMessages(stream);
+    }
+
+    /** Rebuilds the caches. */
+    public void open(Reads reads) {
+        byId.clear();
+        sourcing = 0;
+        awaiting = new SequenceHolders<>();
+        interest.clear();
+        lastNeeder = null;
+        ConsumerReader reader = new ConsumerReader(reads, stream);
+        revision = reader.revision();
+        for (ConsumerSnapshot snapshot : reader.all()) {
+            ConsumerState state = ConsumerState.of(stream, rules, snapshot);
+            byId.put(snapshot.id(), state);
+            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            interest.add(state.filter(), state);
+            state.showIn(awaiting);
+        }
+        givenUp.open(reads, byId.keySet());
+    }
+
+    /** Creates or updates; the first apply of an id fixes its start sequence from what {@code reader} holds. */
+    public StreamReply put(
+            Position position,
+            StreamCommand.PutConsumer command,
+            WriteBatch batch,
+            StreamReader reader,
+            List<StreamEffect> effects) {
+        if (command.metaRevision() < revision) {
+            return olderImage();
+        }
+        raiseRevision(command.metaRevision(), batch);
+        ConsumerState state = byId.get(command.consumerId());
+        if (state == null) {
+            state = create(
+                    command, rules.get().isAtLeast(ApplyVersion.FORMAT_6) ? reader.hidingPendingDeletes() : reader);
+            byId.put(command.consumerId(), state);
+            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            state.showIn(awaiting);
+        } else {
+            interest.remove(state.filter(), state);
+            state.redefine(command.config(), command.metaRevision());
+        }
+        interest.add(state.filter(), state);
+        state.saveDefinition(batch);
+        state.save(position.index(), batch);
+        effects.add(new StreamEffect.ConsumerPut(stream, command.consumerId()));
+        return new StreamReply.Done();
+    }
+
+    private ConsumerState create(StreamCommand.PutConsumer command, StreamReader reader) {
+        ConsumerConfig config = command.config();
+        StreamState held = reader.state();
+        long firstStream = firstSequence(config, reader, held);
+        boolean fromSnapshot =
+                config.start().policy() == DeliverPolicy.LAST_PER_SUBJECT && !keepsOnePerSubject(reader.config());
+        ConsumerDefinition definition = new ConsumerDefinition(
+                command.metaRevision(),
+                command.createdAtNanos(),
+                fromSnapshot ? held.lastSequence() : 0,
+                ConfigCodec.encode(config));
+        return ConsumerState.create(stream, rules, command.consumerId(), definition, config, firstStream);
+    }
+
+    private long firstSequence(ConsumerConfig config, StreamReader reader, StreamState held) {
+        SubjectFilter filter = SubjectFilter.of(config.filterSubjects());
+        long next = held.lastSequence() + 1;
+        long first = held.firstSequence() == 0 ? next : held.firstSequence();
+        return switch (config.start().policy()) {
+            case ALL -> first;
+            case NEW -> next;
+            case LAST -> Math.max(1, reader.lastSequence(filter, held.lastSequence()));
+            case BY_START_SEQUENCE -> Math.max(first, config.start().sequence());
+            case BY_START_TIME -> {
+                long since = reader.firstSequenceSince(config.start().timeNanos());
+                yield since == 0 ? next : since;
+            }
+            case LAST_PER_SUBJECT -> {
+                if (keepsOnePerSubject(reader.config())
+                        || rules.get().isAtLeast(ApplyVersion.FORMAT_6) && reader.walksMoreThan(filter, MAX_WALKED)) {
+                    yield first;
+                }
+                List<Long> lasts = reader.lastOfEach(filter, held.lastSequence(), Integer.MAX_VALUE - 1);
+                yield lasts.isEmpty() ? next : lasts.get(0);
+            }
+        };
+    }
+
+    private static boolean keepsOnePerSubject(@Nullable StreamConfig config) {
+        return config != null && config.limits().maxMessagesPerSubject() == 1;
+    }
+
+    public StreamReply remove(StreamCommand.RemoveConsumer command, WriteBatch batch, List<StreamEffect> effects) {
+        if (command.metaRevision() < revision) {
+            return olderImage();
+        }
+        raiseRevision(command.metaRevision(), batch);
+        ConsumerState state = byId.remove(command.consumerId());
+        if (state != null) {
+            interest.remove(state.filter(), state);
+            state.hide();
+            sourcing -= SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            lastNeeder = null;
+            Bytes prefix = state.prefix();
+            StreamTables.deleteRows(batch, StreamTables.CONSUMERS, prefix, prefix.prefixEnd());
+            givenUp.forget(batch, state.id());
+            effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
+        }
+        return new StreamReply.Done();
+    }
+
+    public @Nullable ConsumerState find(String id) {
+        return byId.get(id);
+    }
+
+    public FrameOutcome reset(
+            Position position,
+            FrameOperation.ResetConsumer reset,
+            WriteBatch batch,
+            StreamReader reader,
+            List<StreamEffect> effects) {
+        ConsumerState state = byId.get(reset.consumerId());
+        if (state == null) {
+            return new FrameOutcome.Declined(JetStreamApiError.CONSUMER_NOT_FOUND.rejected());
+        }
+        String refusal = reset.sequence() == 0 ? "" : refusal(state.config().start(), reset.sequence(), reader);
+        if (!refusal.isEmpty()) {
+            return new FrameOutcome.Declined(JetStreamApiError.CONSUMER_INVALID_RESET.with(refusal));
+        }
+        long first = reset.sequence() == 0 ? state.floorStream() + 1 : reset.sequence();
+        state.reset(first, 0);
+        givenUp.forget(batch, state.id());
+        state.save(position.index(), batch);
+        effects.add(new StreamEffect.ConsumerReset(stream, state.id()));
+        return new FrameOutcome.ConsumerReset(first);
+    }
+
+    /** Why a consumer that was to start there can't begin at this sequence; empty where it can. */
+    private static String refusal(ConsumerConfig.Start start, long sequence, StreamReader reader) {
+        return switch (start.policy()) {
+            case ALL -> "";
+            case BY_START_SEQUENCE -> sequence < start.sequence() ? "below start seq" : "";
+            case BY_START_TIME -> {
+                long since = reader.firstSequenceSince(start.timeNanos());
+                yield since == 0 || sequence < since ? "below start time" : "";
+            }
+            case LAST, NEW, LAST_PER_SUBJECT -> "not allowed";
+        };
+    }
+
+    public StreamReply markInactive(StreamCommand.MarkInactive command, WriteBatch batch, List<StreamEffect> effects) {
+        ConsumerState state = byId.get(command.consumerId());
+        if (state != null) {
+            state.markInactive(batch);
+            effects.add(new StreamEffect.ConsumerInactive(stream, command.consumerId()));
+        }
+        return new StreamReply.Done();
+    }
+
+    public StreamReply reset(
+            Position position, StreamCommand.ResetConsumer command, WriteBatch batch, List<StreamEffect> effects) {
+        ConsumerState state = byId.get(command.consumerId());
+        if (state == null) {
+            return new StreamReply.Refused(JetStreamApiError.CONSUMER_NOT_FOUND.rejected());
+        }
+        long next = command.nextSequence() == 0 ? state.floorStream() + 1 : command.nextSequence();
+        state.reset(next, command.consumerSequence());
+        state.save(position.index(), batch);
+        effects.add(new StreamEffect.ConsumerReset(stream, state.id()));
+        return new StreamReply.Done();
+    }
+
+    /** True where some consumer's filter takes the subject: interest retention asks before it stores. */
+    public boolean isWanted(String subject) {
+        return !interest.all().isEmpty()
+                || interest.hasFiltered() && !interest.filtered(subject).isEmpty();
+    }
+
+    /** No consumer needs a message before. */
+    public long neededFrom() {
+        return byId.values().stream().mapToLong(this::firstNeeded).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** No earlier message is kept for this consumer; {@link Long#MAX_VALUE} where there is no such consumer. */
+    public long neededFrom(String id) {
+        ConsumerState state = byId.get(id);
+        if (state == null) {
+            return Long.MAX_VALUE;
+        }
+        // What a consumer gave up in older logs has no row, and may lie anywhere.
+        return rules.get().isAtLeast(ApplyVersion.FORMAT_6) && state.mayHaveGivenUp() ? 1 : firstNeeded(state);
+    }
+
+    private long firstNeeded(ConsumerState state) {
+        return Math.min(state.neededFrom(), givenUp.first(state.id()));
+    }
+
+    /** True where some consumer whose filter takes the subject hasn't settled the sequence. */
+    public boolean isNeeded(Reads reads, long sequence, String subject) {
+        ConsumerState last = lastNeeder;
+        return last != null && last.filter().matches(subject) && needs(reads, last, sequence)
+                || isNeeded(reads, sequence, interest.all())
+                || interest.hasFiltered() && isNeeded(reads, sequence, interest.filtered(subject));
+    }
+
+    private boolean isNeeded(Reads reads, long sequence, Set<ConsumerState> by) {
+        for (ConsumerState state : by) {
+            if (needs(reads, state, sequence)) {
+                lastNeeder = state;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean needs(Reads reads, ConsumerState state, long sequence) {
+        return state.needs(sequence) || givenUp.holds(reads, state.id(), sequence);
+    }
+
+    /**
+     * Messages were removed in this entry: pending ones go, floors move.
+     *
+     * @param firstSequence as the stream shows it, now that they are gone
+     */
+    public void removed(
+            Position position,
+            StreamEffect.MessagesRemoved removed,
+            WriteBatch batch,
+            long firstSequence,
+            List<StreamEffect> effects) {
+        givenUp.trim(batch, firstSequence);
+        boolean isPrefix = removed.cause() == Cause.PURGE && isPrefix(removed, firstSequence);
+        for (ConsumerState state : isPrefix ? byId.values() : awaiting(removed.ranges())) {
+            List<RemovedDelivery> dropped = dropPending(state, removed.ranges());
+            if (!dropped.isEmpty() && !isPrefix && removed.cause() != Cause.ACKED) {
+                state.settledByRemoval(position);
+                if (removed.cause() != Cause.PURGE && removed.cause() != Cause.ROLLUP) {
+                    effects.add(new StreamEffect.PendingRemoved(stream, state.id(), dropped));
+                }
+            }
+            if (isPrefix) {
+                state.purgedBelow(firstSequence);
+            }
+            state.save(position.index(), batch);
+        }
+    }
+
+    /** The consumers that may wait for acks of removed messages, in the order of their ids. */
+    private Collection<ConsumerState> awaiting(List<SequenceRange> ranges) {
+        TreeMap<String, ConsumerState> found = new TreeMap<>();
+        for (SequenceRange range : ranges) {
+            awaiting.near(range.first(), range.last()).forEach(state -> found.put(state.id(), state));
+        }
+        return found.values();
+    }
+
+    private static List<RemovedDelivery> dropPending(ConsumerState state, List<SequenceRange> ranges) {
+        if (!state.hasPending()) {
+            return List.of();
+        }
+        List<RemovedDelivery> dropped = new ArrayList<>();
+        for (SequenceRange range : ranges) {
+            dropped.addAll(state.removeRange(range.first(), range.last()));
+        }
+        return dropped;
+    }
+
+    /** A purge of all, up to a sequence, or but for the newest: it has left nothing before what is there now. */
+    private static boolean isPrefix(StreamEffect.MessagesRemoved removed, long firstSequence) {
+        for (SequenceRange range : removed.ranges()) {
+            if (range.last() >= firstSequence) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public boolean hasSourcing() {
+        return sourcing > 0;
+    }
+
+    public int count() {
+        return byId.size();
+    }
+
+    private void raiseRevision(long metaRevision, WriteBatch batch) {
+        if (metaRevision > revision) {
+            revision = metaRevision;
+            batch.put(
+                    StreamTables.CONSUMERS,
+                    ConsumerTables.revisionKey(stream),
+                    new BytesWriter(16).i64(metaRevision).toBytes());
+        }
+    }
+
+    private static StreamReply olderImage() {
+        return new StreamReply.Refused(JetStreamApiError.SYSTEM_UNAVAILABLE.rejected());
+    }
+}

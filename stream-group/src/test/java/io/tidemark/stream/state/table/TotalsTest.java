@@ -1,0 +1,25 @@
+package io.tidemark.stream.state.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class TotalsTest {
+    @Test
+    void replicasThatLeftFormatOneAtDifferentEntriesComeToOneRow() {
+        assertThat(aligned(7)).usingRecursiveComparison().isEqualTo(aligned(9));
+    }
+
+    /** A stream of ten messages, of which format 1 had stored so many on this replica. */
+    private static Totals aligned(long stored) {
+        Totals totals = new Totals();
+        totals.messages = 10;
+        totals.lastSequence = 10;
+        totals.measuredFrom = stored + 1;
+        totals.compactFrom = 1;
+        totals.compactTo = stored;
+        totals.smallBlocks = 10 - stored;
+        totals.alignUpgrade();
+        return totals;
+    }
+}
