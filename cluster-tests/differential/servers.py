@@ -1,6 +1,7 @@
-"""Servers that a comparison starts itself, and the verdict on their answers."""
+"""Starts and stops servers for the test scripts, and reports how their answers differ."""
 
 import contextlib
+import pathlib
 import socket
 import subprocess
 import sys
@@ -29,19 +30,30 @@ def free_ports(count):
     return ports
 
 
+def launch(command: list[str | pathlib.Path], log: pathlib.Path) -> subprocess.Popen[bytes]:
+    """Starts a server, whose output is appended to the log."""
+    with log.open("a") as output:
+        return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
+
+
+def await_ready(process: subprocess.Popen[bytes], log: pathlib.Path) -> None:
+    """Kills a server that doesn't get ready in time."""
+    deadline = time.monotonic() + START_SECONDS
+    while "Server is ready" not in log.read_text():
+        if process.poll() is not None or time.monotonic() > deadline:
+            process.kill()
+            raise AssertionError(f"{process.args} doesn't start:\n{log.read_text()}")
+        time.sleep(0.1)
+
+
 def start(server, directory, name, config):
     """Starts a program with a configuration, of which the directory keeps the file and the log; returns once it serves."""
     file = directory / f"{name}.conf"
     file.write_text(config)
     log = directory / f"{name}.log"
-    with log.open("w") as output:
-        process = subprocess.Popen([server, "-c", file], stdout=output, stderr=subprocess.STDOUT)
-    deadline = time.monotonic() + START_SECONDS
-    while "Server is ready" not in log.read_text():
-        if process.poll() is not None or time.monotonic() > deadline:
-            process.kill()
-            raise AssertionError(f"{server} as {name} doesn't start:\n{log.read_text()}")
-        time.sleep(0.1)
+    log.write_text("")
+    process = launch([server, "-c", file], log)
+    await_ready(process, log)
     return process
 
 
@@ -66,7 +78,7 @@ def cluster(server, directory, settings):
     routes = ", ".join(f"nats://127.0.0.1:{port}" for port in links)
     started = []
     try:
-        for (name, more), client, link in zip(settings.items(), clients, links):
+        for (name, more), client, link in zip(settings.items(), clients, links, strict=False):
             config = (
                 f"listen: 127.0.0.1:{client}\nserver_name: {name}\njetstream {{ store_dir: {directory}/{name} }}\n"
                 f"cluster {{ name: compared, listen: 127.0.0.1:{link}, routes: [{routes}] }}\n{more}\n"

@@ -542,7 +542,8 @@ case(
     pub("d.a", "", batched(1, ("Nats-Expected-Last-Sequence", "5"))),
     pub("d.a", "", batched(2, COMMIT, ("Nats-Expected-Last-Subject-Sequence", "1"))),
     pub("d.a", "", batched(1, COMMIT, ("Nats-Expected-Last-Msg-Id", "x"))),
-    *(pub("d.a", "", headers) for headers in ([("Nats-Batch-Id", "b")], batched(0), batched("x"), batched(1, ("Nats-Batch-Commit", "2")), batched(1, id="x" * 65))),
+    *(pub("d.a", "", headers) for headers in ([("Nats-Batch-Id", "b")], batched(0), batched("x"), batched(1, ("Nats-Batch-Commit", "2")), batched(1,
+      id="x" * 65))),
     deliveries("given up", 1),
     info(),
 )
@@ -550,9 +551,11 @@ case(
     "schedules",
     stream(allow_msg_schedules=True, allow_msg_ttl=True),
     pub("d.src", "sampled", [("C", "d")]),
-    pub("d.s2", "again", [("Nats-Schedule", "@every 1h"), ("Nats-Schedule-Target", "d.t2"), ("Nats-Schedule-Source", "d.src"), ("Nats-Schedule-Rollup", "sub")]),
+    pub("d.s2", "again", [("Nats-Schedule", "@every 1h"), ("Nats-Schedule-Target", "d.t2"), ("Nats-Schedule-Source", "d.src"),
+      ("Nats-Schedule-Rollup", "sub")]),
     pub("d.s3", "cron", [("Nats-Schedule", "0 0 12 * * MON-FRI"), ("Nats-Schedule-Target", "d.t3"), ("Nats-Schedule-Time-Zone", "Europe/Berlin")]),
-    *(pub("d.s4", "", [("Nats-Schedule", pattern), ("Nats-Schedule-Target", target)]) for pattern, target in (("@at noon", "d.t"), ("@every 1ms", "d.t"), ("* * * * *", "d.t"), ("@daily", "d.s4"), ("@daily", "e"), ("@daily", "d.*"))),
+    *(pub("d.s4", "", [("Nats-Schedule", pattern), ("Nats-Schedule-Target", target)])
+      for pattern, target in (("@at noon", "d.t"), ("@every 1ms", "d.t"), ("* * * * *", "d.t"), ("@daily", "d.s4"), ("@daily", "e"), ("@daily", "d.*"))),
     pub("d.s1", "once", [("Nats-Schedule", "@at 2020-01-01T00:00:00Z"), ("Nats-Schedule-Target", "d.t1"), ("Nats-Schedule-TTL", "5m"), ("A", "b")]),
     pause(1),
     *(api("STREAM.MSG.GET.D", {"last_by_subj": subject}) for subject in ("d.s1", "d.t1", "d.s2", "d.s3")),

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The checks of the command line programs; sourced, not run.
 # Each prints one line; a failed one also what the command printed.
 
@@ -7,6 +8,7 @@ set -uo pipefail
 export NATS_URL
 export NATS_TIMEOUT=${NATS_TIMEOUT:-10s}
 REPLICAS=${REPLICAS:-1}
+# shellcheck disable=SC2034 # for the scripts that source this file
 on_terminal=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/on-terminal
 PATH=${TIDEMARK_CLIENTS:-$HOME/.cache/tidemark-clients}/bin:$PATH
 XDG_CONFIG_HOME=$(mktemp -d)
@@ -29,6 +31,7 @@ pass() {
 fail() {
     failed=$((failed + 1))
     echo "FAIL  $1"
+    # shellcheck disable=SC2001 # indents each line
     sed 's/^/      | /' <<<"$2"
 }
 

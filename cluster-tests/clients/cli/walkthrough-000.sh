@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# shellcheck disable=SC2016 # subjects begin with a dollar sign
 # The walkthrough of the first seed: a stream, publishes, a pull consumer, replaying, cleaning up.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 

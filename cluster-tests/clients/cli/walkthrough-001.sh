@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# shellcheck disable=SC2016 # subjects begin with a dollar sign
 # The command line parts of the second seed, the ORDERS scenario, in today's spelling.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
