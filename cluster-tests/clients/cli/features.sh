@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/streams.md and docs/operating.md with what comes of them, and the options of newer servers.
+# The commands of the manual with what comes of them, and the options of newer servers.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 streams=(F F_MIRROR F_HITS F_PLANS F_TWO)

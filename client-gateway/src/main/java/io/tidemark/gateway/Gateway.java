@@ -31,7 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
-/** Puts the door together: made first, so that others can use its router and outbox; opened by {@link #open}. */
+/**
+ * The client front end of a node: wires listeners, sessions and subject routing together. It is constructed first, so
+ * that other components can use its router and outbox, and accepts clients after {@link #open}.
+ */
 public final class Gateway implements AutoCloseable {
     private final GatewayConfig config;
     private final StreamSubjects streams = new StreamSubjects();
@@ -73,16 +76,16 @@ public final class Gateway implements AutoCloseable {
                 new ServerInfo.Cluster(config.clusterName(), config.domain(), List.of(), config.jetStream(), false));
     }
 
-    /** Messages for streams go through {@code client} from now on. Before the door is open. */
+    /** Sends messages for streams through {@code client} from now on. Call before the listeners are opened. */
     public void streamsThrough(StreamClient client) {
         listener.streams(new SecureRandom().nextLong(), client, config.domain());
     }
 
-    /** Opens the doors. Returns the ports that clients are accepted at. */
+    /** Opens the listeners and returns their ports. */
     public List<Integer> open() {
         List<Integer> ports = new ArrayList<>();
-        for (ListenerSpec entrance : config.listeners()) {
-            BoundListener open = open(entrance);
+        for (ListenerSpec listenerSpec : config.listeners()) {
+            BoundListener open = open(listenerSpec);
             ports.add(open.port());
             if (ports.size() == 1) {
                 sessions.changeInfo(info -> info.at(open.listening()));
@@ -91,18 +94,18 @@ public final class Gateway implements AutoCloseable {
         return ports;
     }
 
-    private BoundListener open(ListenerSpec entrance) {
+    private BoundListener open(ListenerSpec listenerSpec) {
         try {
-            return listener.open(entrance.listener(), entrance.listening());
-        } catch (Exception failed) { // Netty throws checked ones, too.
-            throw new BindFailedException(entrance.listener(), failed);
+            return listener.open(listenerSpec.listener(), listenerSpec.listening());
+        } catch (Exception failed) { // Netty also throws undeclared checked exceptions.
+            throw new BindFailedException(listenerSpec.listener(), failed);
         }
     }
 
     /**
-     * From here on these settings hold, also for those who are connected: who may not stay is closed.
+     * Applies new settings, also to existing connections. Connections that are no longer allowed are closed.
      *
-     * @param listeners what stands in the doors now, in the order of the entrances
+     * @param listeners the new listener configurations, in the order of {@code GatewayConfig.listeners}
      */
     public void reload(SessionSettings settings, List<ListenerConfig> listeners) {
         sessions.changeInfo(info -> info.with(
@@ -110,17 +113,17 @@ public final class Gateway implements AutoCloseable {
         listener.apply(settings, listeners);
     }
 
-    /** Where subjects lead: links, services and streams are plugged in here. */
+    /** The subject router, with which cluster links, services and streams are registered. */
     public SubjectRouter router() {
         return router;
     }
 
-    /** What clients may make this node hold. */
+    /** Limits the heap that clients can make this node use. */
     public HeapBudget memory() {
         return memory;
     }
 
-    /** Which streams take which subjects; to be kept up to date with the meta group's image. */
+    /** Maps subjects to streams. The caller keeps it in sync with the meta group's image. */
     public StreamSubjects streams() {
         return streams;
     }
@@ -129,22 +132,28 @@ public final class Gateway implements AutoCloseable {
         return outbox;
     }
 
-    /** Sends a purge or a delete to a stream, behind what the event loop's clients published to it. On that loop. */
+    /**
+     * Sends a purge or a delete to a stream, after the messages that the event loop's clients have published to it.
+     * Call on that event loop.
+     */
     CompletableFuture<FrameOutcome> submit(int loop, int stream, FrameOperation operation) {
         return listener.submit(loop, stream, operation);
     }
 
-    /** From here on the API answers what clients publish under its prefixes. */
+    /** Serves the JetStream API on its subject prefixes from now on. */
     public void serve(ApiRouter api) {
         serveThrough(new JetStreamService(api, this, ofDomain()));
     }
 
-    /** What the API's subjects begin with for clients of other domains; empty where this node has none. */
+    /** The API prefix that clients in other JetStream domains use; empty if this node has no domain. */
     private String ofDomain() {
         return config.domain().isEmpty() ? "" : "$JS." + config.domain() + ".API.";
     }
 
-    /** From here on this service stands for the API: another node's, where this one has no store. */
+    /**
+     * Registers a service for the JetStream API subjects. A node without a store passes one that forwards to another
+     * node.
+     */
     public void serveThrough(InternalService api) {
         JetStreamService.SUBJECTS.forEach(subject -> router.addService(subject, api));
         if (!ofDomain().isEmpty()) {
@@ -152,36 +161,39 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** From here on the system account may ask for accounts' tokens and change them. */
+    /** Serves the system account's requests to look up and update account JWTs. */
     public void serve(String systemAccount, JwtRequests requests) {
         new JwtResolverService(systemAccount, router, outbox).serve(requests, false);
     }
 
-    /** From here on the system account may push accounts' tokens to a resolver without a directory. */
+    /** Lets the system account push account JWTs to a resolver without a directory. */
     public void serve(String systemAccount, JwtUpdates updates) {
         new JwtResolverService(systemAccount, router, outbox).answer(JwtUpdates.SUBJECTS, updates::answer);
     }
 
-    /** From here on the tokens of a cache follow the changes that the system account makes. */
+    /** Keeps the JWTs of a caching resolver in sync with the system account's updates. */
     public void serveCache(String systemAccount, JwtRequests requests) {
         new JwtResolverService(systemAccount, router, outbox).serve(requests, true);
     }
 
     /**
-     * Links this node to hubs, as their leaf.
+     * Connects this node to hubs as a leaf node.
      *
-     * @param isChosen whether this node of its cluster shall hold the links now; asked on event loops
+     * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
     public void link(List<LeafRemote> remotes, BooleanSupplier isChosen) {
         listener.link(remotes, isChosen);
     }
 
-    /** The account has changed: looks whether its clients may stay. Any thread. */
+    /** Reauthenticates the clients of an account that has changed. Any thread. */
     public void accountChanged(String account) {
         listener.accountChanged(account);
     }
 
-    /** What is known of an account whose clients bring its description along; empty for others. */
+    /**
+     * The account as defined by the authenticator, for example by its JWT; empty if the authenticator has no
+     * definition.
+     */
     public Optional<Account> account(String name) {
         return listener.authenticator().account(name);
     }
@@ -191,24 +203,30 @@ public final class Gateway implements AutoCloseable {
         return sessions;
     }
 
-    /** Tells clients where else they may connect; this node's own address first. Empty where there is no other. */
+    /**
+     * Sends clients the addresses at which they can connect, this node's own first. The lists are empty if there is no
+     * other node.
+     */
     public void connectUrls(List<String> urls, List<String> webSocketUrls) {
         sessions.webSocketUrls(webSocketUrls);
         sessions.changeInfo(info -> info.in(info.cluster().withUrls(urls)));
         sessions.announceInfo();
     }
 
-    /** From here on INFO shows new clients the addresses that these entrances advertise. */
-    public void advertise(List<ListenerSpec> entrances) {
-        for (int i = 0; i < entrances.size(); i++) {
-            BoundListener shown = listener.advertise(i, entrances.get(i).listening());
+    /** Sets the listener addresses that INFO advertises to new clients. */
+    public void advertise(List<ListenerSpec> listenerSpecs) {
+        for (int i = 0; i < listenerSpecs.size(); i++) {
+            BoundListener shown = listener.advertise(i, listenerSpecs.get(i).listening());
             if (i == 0) {
                 sessions.changeInfo(info -> info.at(shown.listening()));
             }
         }
     }
 
-    /** Accepts nobody else, says so, and closes the connections over {@code duration}, after {@code grace}. */
+    /**
+     * Enters lame duck mode: stops accepting connections and announces this in INFO. Connections are closed gradually,
+     * starting after {@code grace} and finishing within {@code duration}.
+     */
     public void lameDuck(Duration grace, Duration duration, List<String> otherUrls, List<String> otherWebSocketUrls) {
         listener.stopAccepting();
         sessions.webSocketUrls(otherWebSocketUrls);

@@ -6,11 +6,11 @@ import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 
 /**
- * What a gateway is told at its start.
+ * The startup configuration of a gateway.
  *
- * @param listeners where clients come in; the first is the one that other nodes' clients are told of
- * @param jetStream what INFO says
- * @param settings what may change later: see {@link Gateway#reload}
+ * @param listeners the listeners; the first one is advertised to the clients of other nodes
+ * @param jetStream whether INFO reports JetStream as enabled
+ * @param settings the reloadable settings: see {@link Gateway#reload}
  */
 public record GatewayConfig(
         List<ListenerSpec> listeners,
@@ -21,7 +21,7 @@ public record GatewayConfig(
         String domain,
         boolean jetStream,
         SessionSettings settings) {
-    /** The number of event loops where nobody says another: one for each processor. */
+    /** The default number of event loops: one per processor, at least two. */
     public static final int DEFAULT_EVENT_LOOPS =
             Math.max(2, Runtime.getRuntime().availableProcessors());
 
@@ -29,9 +29,12 @@ public record GatewayConfig(
         listeners = List.copyOf(listeners);
     }
 
-    /** A door; {@code advertise} is the host:port that INFO shows instead of its own, empty for none. */
+    /**
+     * A listener and the host:port that INFO advertises for it. An empty {@code advertise} means the listener's own
+     * address.
+     */
     public record ListenerSpec(ListenerConfig listener, String advertise) {
-        /** An empty host and port 0 stand for the door's own. */
+        /** The advertised address. An empty host or port 0 means the listener's own. */
         ServerInfo.Listening listening() {
             int colon = advertise.lastIndexOf(':');
             return colon < 0

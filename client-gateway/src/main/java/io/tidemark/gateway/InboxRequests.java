@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends requests of the server's own into accounts. Answers come to one inbox for each account. Any thread. */
+/** Sends the server's own requests into accounts. Replies arrive at one inbox per account. Any thread. */
 public final class InboxRequests implements AccountRequests {
     private final SubjectRouter router;
     private final String inbox = "$SYS._INBOX." + UUID.randomUUID() + ".";

@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Gives what clients publish under {@code $JS.} to the API; each event loop gathers its acks until its burst has ended. */
+/**
+ * Passes messages that clients publish under {@code $JS.} to the JetStream API. Each event loop batches its acks until
+ * the end of its current burst of reads.
+ */
 final class JetStreamService implements InternalService {
-    /** What the API serves. */
+    /** The subjects that the API serves. */
     static final List<String> SUBJECTS = List.of("$JS.API.>", "$JS.ACK.>", "$JS.FC.>", "$JS.SNAPSHOT.>");
 
     private final ApiRouter api;
@@ -25,7 +28,7 @@ final class JetStreamService implements InternalService {
     private final String ofDomain;
     private final Map<Integer, ApiLoop> loops = new ConcurrentHashMap<>();
 
-    /** {@code ofDomain} is what subjects of this node's domain begin with; empty where it has none. */
+    /** {@code ofDomain} is the API prefix of this node's JetStream domain; empty if the node has no domain. */
     JetStreamService(ApiRouter api, Gateway gateway, String ofDomain) {
         this.ofDomain = ofDomain;
         this.api = api;
@@ -67,7 +70,7 @@ final class JetStreamService implements InternalService {
         }
     }
 
-    /** Looked up only where somebody wants to know. */
+    /** Describes the requesting client. The session is looked up only on demand. */
     private record Client(Requester requester, Sessions sessions) implements ClientDescription {
         @Override
         public ClientView view() {

@@ -16,10 +16,10 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the system account's requests about accounts' JWTs, on a thread of its own. */
+/** Serves the system account's requests about account JWTs, on a dedicated thread. */
 final class JwtResolverService {
     private static final Logger LOG = LoggerFactory.getLogger(JwtResolverService.class);
-    /** Of requests that wait. A cache asks for all of its JWTs at once. */
+    /** Limit for queued requests. It is large because a caching resolver requests all of its JWTs at once. */
     private static final int MAX_WAITING_BYTES = 32 << 20;
 
     private static final int REQUEST_OVERHEAD_BYTES = 512;
@@ -34,7 +34,10 @@ final class JwtResolverService {
 
     private final Semaphore room = new Semaphore(MAX_WAITING_BYTES);
 
-    /** A cache removes tokens once in each round in which a full node answers: they can be had again. */
+    /**
+     * A caching resolver evicts JWTs once per round, and only after a full resolver has replied, which shows that they
+     * can be fetched again.
+     */
     private boolean isTrimDue;
 
     JwtResolverService(String systemAccount, SubjectRouter router, Outbox outbox) {
@@ -43,7 +46,7 @@ final class JwtResolverService {
         this.outbox = outbox;
     }
 
-    /** @param answers gives the answers to a subject and a body */
+    /** @param answers computes the replies from a request's subject and body */
     void answer(List<String> subjects, BiFunction<String, Bytes, List<Bytes>> answers) {
         InternalSubscriber subscriber = new InternalSubscriber(
                 router,
@@ -52,13 +55,14 @@ final class JwtResolverService {
     }
 
     /**
-     * Also asks the other nodes for the JWTs that this one has missed.
+     * Serves resolver requests, and periodically asks the other nodes for JWTs that this node has missed.
      *
-     * @param isCache the node keeps the JWTs that it has up to date, and asks for no others
+     * @param isCache if true, the node refreshes the JWTs that it has and requests no others
      */
     void serve(JwtRequests directory, boolean isCache) {
         answer(isCache ? JwtRequests.CHANGES : JwtRequests.SUBJECTS, directory::answer);
-        // None is dropped, or the same JWTs would be missed in each round. The next round waits for them.
+        // This queue drops nothing, or the same JWTs would be missed in every round. The next round runs after the
+        // queued JWTs.
         new InternalSubscriber(
                         router, token -> thread.execute(() -> logFailure(() -> take(directory, token.payload()))))
                 .subscribe(systemAccount, inbox);
@@ -100,7 +104,10 @@ final class JwtResolverService {
         }
     }
 
-    /** Often after the start, when the other nodes are found one by one, and then seldom. */
+    /**
+     * Repeats with a growing interval: often after startup, while the other nodes are being discovered, and rarely
+     * later.
+     */
     private void repeat(Runnable work, int seconds) {
         thread.schedule(
                 () -> {
@@ -111,7 +118,7 @@ final class JwtResolverService {
                 TimeUnit.SECONDS);
     }
 
-    /** Nodes that have the same tokens stay silent. */
+    /** Requests current JWTs from the other nodes. Nodes with the same digest don't reply. */
     private void compare(JwtRequests directory, boolean isCache) {
         if (isCache) {
             directory.storedAccounts().forEach(account -> ask(JwtRequests.lookUpSubject(account), Bytes.EMPTY));

@@ -4,7 +4,7 @@ import io.tidemark.gateway.api.request.ApiReplies;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.storage.Bytes;
 
-/** The API's answers and events leave through the outbox. */
+/** Sends the JetStream API's replies and events through the outbox. */
 public record OutboxReplies(SubjectOutbox outbox) implements ApiReplies {
     @Override
     public void reply(String account, String replySubject, Bytes headers, Bytes payload) {
@@ -22,8 +22,8 @@ public record OutboxReplies(SubjectOutbox outbox) implements ApiReplies {
     }
 
     @Override
-    public boolean isNamed(String account, String subject) {
-        return outbox.isNamed(account, subject);
+    public boolean hasExactSubscription(String account, String subject) {
+        return outbox.hasExactSubscription(account, subject);
     }
 
     @Override

@@ -1,4 +1,8 @@
-/** The door for clients: {@link io.tidemark.gateway.Gateway} puts sessions, subjects and publishing together. */
+/**
+ * The client front end of a node. {@link io.tidemark.gateway.Gateway} wires together the listeners, sessions, subject
+ * routing and stream publishing of the subpackages, and registers the JetStream API and the JWT resolver as internal
+ * services.
+ */
 @NullMarked
 package io.tidemark.gateway;
 

@@ -16,7 +16,7 @@ class BusySubjectTest {
     final OpenGateway gateway = new OpenGateway();
 
     @Test
-    void aFloodLeavesClientsOfEveryEventLoopTheirTurn() throws Exception {
+    void aFloodDoesNotStarveClientsOnAnyEventLoop() throws Exception {
         AtomicLong flooded = new AtomicLong();
         AtomicBoolean isOver = new AtomicBoolean();
         new InternalSubscriber(gateway.get().router(), message -> flooded.incrementAndGet()).subscribe("$G", "busy");

@@ -7,13 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nothing that was accepted is lost when subscribers leave. Clients are on event loops in turn. */
+/** No accepted message is lost when subscribers leave. Clients are assigned to event loops round-robin. */
 class ClientDrainTest {
     @RegisterExtension
     final OpenGateway gateway = new OpenGateway();
 
     @Test
-    void whatWasPublishedBeforeAnUnsubscribeArrives() throws IOException {
+    void messagesPublishedBeforeAnUnsubscribeAreDelivered() throws IOException {
         RawClient subscriber = gateway.client();
         List<RawClient> publishers = List.of(gateway.client(), gateway.client());
         for (int i = 0; i < 400; i++) {
@@ -30,7 +30,7 @@ class ClientDrainTest {
     }
 
     @Test
-    void membersWithAMaximumTakeAllThatTheyWantTogether() throws IOException {
+    void queueMembersWithAutoUnsubscribeEachGetTheirMaximum() throws IOException {
         RawClient publisher = gateway.client();
         for (int round = 0; round < 40; round++) {
             List<RawClient> members = List.of(gateway.client(), gateway.client(), gateway.client());

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where one subscription, and nothing else, has a say in a consumer's messages, they leave in runs, and at its pace. */
+/**
+ * A consumer's messages are delivered in runs, at the subscriber's pace, if exactly one plain subscription receives
+ * them.
+ */
 class ConsumerRunTest {
     @RegisterExtension
     final OpenGateway gateway = new OpenGateway();
@@ -27,19 +30,19 @@ class ConsumerRunTest {
     }
 
     @Test
-    void aLoneSubscriptionGetsAllOfIt() throws IOException {
+    void aSingleSubscriptionGetsTheWholeRun() throws IOException {
         assertThat(offerTo("SUB in 7;")).isEqualTo("MSG stored 7 ack.1 1\r\nx\r\nMSG stored 7 ack.2 1\r\nx\r\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "SUB in 1;SUB * 2;", "SUB in 1;SUB in group 2;", "SUB in 1;UNSUB 1 1;"})
-    void othersLeaveItUntouched(String subscriptions) throws IOException {
+    void otherSubscriptionSetsLeaveTheRunUntouched(String subscriptions) throws IOException {
         assertThat(offerTo(subscriptions)).isEmpty();
         assertThat(run.taken).isZero();
     }
 
     @Test
-    void aConsumerHasToPauseForItsOnlySubscriberBeforeThatIsClosed() throws IOException {
+    void aConsumerPausesBeforeItsOnlySubscriberIsClosedAsSlow() throws IOException {
         SubjectOutbox outbox = gateway.get().outbox();
         Bytes megabyte = Bytes.wrap(new byte[1 << 20]);
         RawClient slow = gateway.client();

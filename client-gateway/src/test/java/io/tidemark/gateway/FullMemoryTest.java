@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that make the node hold too much are closed or refused; the others notice nothing. */
+/** Clients that make the node buffer too much are closed or refused; other clients are unaffected. */
 class FullMemoryTest {
     private static final int PAYLOAD_BYTES = 50_000;
 
@@ -55,7 +55,8 @@ class FullMemoryTest {
         RawClient healthy = gateway.client();
         healthy.send("SUB a 1\r\n");
         List<RawClient> stopped = new ArrayList<>();
-        // The last ones fill the memory, and the first ones hold most: nobody is closed while it writes.
+        // The last clients fill the memory and the first ones hold the most, so no client is closed while it is
+        // writing.
         for (int i = 0; i < 30; i++) {
             int size = i < 24 ? 1_000_000 : 500_000;
             long before = memory.inputs().heldBytes();
@@ -92,7 +93,7 @@ class FullMemoryTest {
     }
 
     @Test
-    void nobodyIsClosedForWhatLinksHold() throws IOException {
+    void noClientIsClosedForMemoryHeldByLinks() throws IOException {
         RawClient client = gateway.client();
         client.send("SUB a 1\r\n");
         memory.links().add(25 << 20);
@@ -121,7 +122,7 @@ class FullMemoryTest {
     }
 
     @Test
-    void aClientWithFewSubscriptionsGetsThemBesideOneThatHasTakenAll() throws IOException {
+    void aClientWithFewSubscriptionsMaySubscribeAfterAnotherExhaustedTheBudget() throws IOException {
         RawClient greedy = gateway.client();
         greedy.send(IntStream.range(0, 15_000)
                 .mapToObj(i -> "SUB s." + i + " " + i + "\r\n")
@@ -135,7 +136,7 @@ class FullMemoryTest {
     }
 
     @Test
-    void whatClientsHeldIsFreeWhenTheyHaveGone() throws IOException {
+    void memoryIsReleasedWhenClientsDisconnect() throws IOException {
         RawClient client = gateway.client();
         client.send("SUB a 1\r\nSUB b 2\r\nPUB a 100000\r\n" + "x".repeat(100_000) + "\r\n");
         client.lines(2);
@@ -174,7 +175,7 @@ class FullMemoryTest {
     }
 
     @Test
-    void whatAKickedClientNeverReadIsFreeWhenItHasGone() throws IOException {
+    void aKickedClientsUnreadOutputIsReleasedWhenItDisconnects() throws IOException {
         RawClient stuck = stuckSubscriber();
         flood(16);
 

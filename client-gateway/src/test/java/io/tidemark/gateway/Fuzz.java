@@ -13,11 +13,11 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Shows a parser what a stranger might send: good input that was damaged, always the same for a seed. The parser has to take or
- * refuse it: an exception that it lets out fails the test, and so does memory beyond the bound.
+ * Feeds a parser randomly mutated samples of valid input, reproducibly for a seed. The parser must accept or refuse
+ * each input: the test fails if it throws, or allocates more memory than the bound.
  */
 public final class Fuzz {
-    /** More for a longer run: {@code -Dfuzz.inputs=1000000}. */
+    /** Raise this for a longer run: {@code -Dfuzz.inputs=1000000}. */
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 1000);
 
     private static final int MAX_CHANGES = 6;
@@ -69,14 +69,14 @@ public final class Fuzz {
                 .toList();
     }
 
-    /** {@code maxBytes} is what the parser may allocate for one input, beside 200 times its length. */
+    /** The parser may allocate {@code maxBytes} per input, plus 200 times the input's length. */
     public static void damage(long seed, List<byte[]> samples, long maxBytes, Consumer<byte[]> parser) {
         Fuzz fuzz = new Fuzz(seed, samples);
         for (int i = 0; i < INPUTS; i++) {
             byte[] input = fuzz.next();
             long most = maxBytes + 200L * input.length;
             try {
-                // What is loaded for the first such input isn't the input's memory.
+                // Classes loaded for the first input of a kind don't count as that input's memory.
                 if (allocated(parser, input) > most) {
                     assertThat(allocated(parser, input))
                             .as("bytes for seed %d, input %d: %s", seed, i, shown(input))

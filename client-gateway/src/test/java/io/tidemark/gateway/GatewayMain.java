@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A gateway alone, without streams, for trying clients by hand: the argument is the port. */
+/** Runs a gateway without streams, for manual tests with clients. The argument is the port. */
 final class GatewayMain {
-    /** Nobody leads any stream. */
+    /** No stream has a leader. */
     static final StreamClient NO_STREAMS = (request, deadline) -> CompletableFuture.failedFuture(
             new UnavailableException(UnavailableException.Reason.NOT_HOSTED, "no streams"));
 
@@ -31,7 +31,7 @@ final class GatewayMain {
         }
     }
 
-    /** As they are by default, but for those who log in slowly. */
+    /** The default limits, but with a longer timeout for logging in. */
     private static SessionLimits limits() {
         SessionLimits limits = SessionLimits.DEFAULT;
         return new SessionLimits(

@@ -26,7 +26,7 @@ class GatewayTest {
     @RegisterExtension
     final OpenGateway gateway = new OpenGateway();
 
-    /** The lines with their ends. */
+    /** Joins the lines, each followed by its line terminator. */
     private static String wire(String... lines) {
         return String.join("\r\n", lines) + "\r\n";
     }
@@ -89,7 +89,7 @@ class GatewayTest {
     }
 
     @Test
-    void headersAreStrippedForThoseWhoDoNotKnowThem() throws IOException {
+    void headersAreStrippedForClientsWithoutHeaderSupport() throws IOException {
         RawClient plain = gateway.stranger();
         plain.send("CONNECT {\"verbose\":false}\r\nSUB h 1\r\n");
         plain.barrier();
@@ -113,7 +113,7 @@ class GatewayTest {
     }
 
     @Test
-    void nobodyResponds() throws IOException {
+    void aRequestWithoutSubscribersGetsNoResponders() throws IOException {
         RawClient client = gateway.client();
 
         client.send("SUB in.* 1\r\nPUB nobody in.1 2\r\nhi\r\nPUB a..b in.2 0\r\n\r\n");
@@ -123,7 +123,7 @@ class GatewayTest {
     }
 
     @Test
-    void aSubscriptionEndsAfterItsMaximum() throws IOException {
+    void aSubscriptionIsRemovedAfterItsMaximum() throws IOException {
         RawClient client = gateway.client();
 
         client.send(
@@ -239,7 +239,7 @@ class GatewayTest {
     }
 
     @Test
-    void anAccountLimitsItsConnectionsAndWhatEachOfThemUses() throws IOException {
+    void anAccountLimitsItsConnectionsAndTheirSubscriptionsAndPayloads() throws IOException {
         Account account = new Account("A", new ClientLimits(2, -1, 3, 10), null);
         Map<String, Login> logins = Map.of("a", new Login("", User.of("a", "A")));
         gateway.restart(new AuthConfig(logins, Map.of(), "", "a", "$SYS", false, Map.of("A", account)));
@@ -338,7 +338,7 @@ class GatewayTest {
     }
 
     @Test
-    void anotherAccountHearsNothing() throws IOException {
+    void anotherAccountReceivesNothing() throws IOException {
         gateway.restart(AuthConfig.of(
                         Map.of("a", new Login("", User.of("a", "A")), "b", new Login("", User.of("b", "B"))))
                 .withNoAuthUser("b"));
@@ -389,7 +389,7 @@ class GatewayTest {
     }
 
     @Test
-    void theOutboxShowsAnotherSubjectThanItSendsTo() throws IOException {
+    void theOutboxDeliversToTheDeliverSubjectUnderTheStoredSubject() throws IOException {
         RawClient client = gateway.client();
         client.send("SUB deliver.here 1\r\nSUB deliver.* group 2\r\n");
         client.barrier();
@@ -408,7 +408,7 @@ class GatewayTest {
     }
 
     @Test
-    void interestThatComesAndGoesIsNoticed() throws Exception {
+    void addedAndRemovedInterestIsNoticed() throws Exception {
         List<Boolean> seen = java.util.Collections.synchronizedList(new ArrayList<>());
         RawClient client = gateway.client();
         try (AutoCloseable watch = gateway.get()
@@ -440,7 +440,7 @@ class GatewayTest {
     }
 
     @Test
-    void monitoringSeesWhatWentThrough() throws IOException {
+    void monitoringCountsTheTraffic() throws IOException {
         RawClient client = gateway.client();
         client.send("SUB a 1\r\nPUB a 5\r\nhello\r\n");
         client.barrier();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A gateway that is a leaf of another one. */
+/** Tests a gateway that connects to another one as a leaf node. */
 class HubLinkTest {
     private final Gateway hub = LeafListenerTest.open(AuthConfig.OPEN);
     private final List<Integer> hubPorts = hub.open();
@@ -37,7 +37,7 @@ class HubLinkTest {
         leaf.get().link(List.of(new LeafRemote(List.of(hubs), "$G", login, null, List.of(), List.of())), () -> true);
     }
 
-    /** Asks again until the other side has heard of who answers. */
+    /** Repeats the request until the responder's interest has reached the other side. */
     private static String ask(RawClient client, String subject) throws IOException {
         client.send("SUB answers 9\r\n");
         String line = "";
@@ -49,7 +49,7 @@ class HubLinkTest {
     }
 
     @Test
-    void whoAsksOnOneSideIsAnsweredOnTheOther() throws IOException {
+    void aRequestOnOneSideIsAnsweredFromTheOther() throws IOException {
         link();
         try (RawClient here = RawClient.connected(leaf.port());
                 RawClient there = RawClient.connected(hubPorts.get(0))) {
@@ -66,16 +66,19 @@ class HubLinkTest {
     }
 
     @Test
-    void nothingCountsBeforeTheHubHasLetTheLeafIn() throws IOException {
+    void messagesFromTheHubAreRefusedBeforeTheHandshakeCompletes() throws IOException {
         assertThat(heardOf(false, "\"info_on_connect\":true")).contains("-ERR 'the link hasn't begun'");
     }
 
     @Test
-    void whatComesInTheClearWhereTlsIsDueDoesNotCount() throws IOException {
+    void plaintextIsNotAcceptedWhenTlsIsExpected() throws IOException {
         assertThat(heardOf(true, "\"headers\":true")).isEqualTo("-ERR 'what follows INFO isn't encrypted'\r\n");
     }
 
-    /** What the leaf says to a hub that sends a message right behind its INFO: no client may get that. */
+    /**
+     * Returns what the leaf sends to a hub that sends a message right after its INFO. No client may receive that
+     * message.
+     */
     private String heardOf(boolean isEncrypted, String info) throws IOException {
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RawClient client = RawClient.connected(leaf.port())) {

@@ -6,7 +6,7 @@ import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.AuthConfig.Login;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.subject.AccountImports;
-import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two accounts that share some subjects. */
+/** Tests imports and exports between two accounts. */
 class ImportsTest {
     private static final Answers ONE = new Answers(false, Duration.ofMinutes(1));
 
@@ -49,13 +49,14 @@ class ImportsTest {
         return client;
     }
 
-    private void ways(Way... ways) {
+    private void ways(ImportRoute... ways) {
         gateway.get().router().imports(new AccountImports(List.of(ways), Map.of()));
     }
 
     @Test
-    void aStreamOfMessagesCrosses() throws IOException {
-        ways(new Way("A", "orders.*", new SubjectImport("B", SubjectImport.mapper("orders.*", "from.a.*"), null)));
+    void aStreamImportDeliversToTheImportingAccount() throws IOException {
+        ways(new ImportRoute(
+                "A", "orders.*", new SubjectImport("B", SubjectImport.mapper("orders.*", "from.a.*"), null)));
         b.send("SUB > 1\r\n");
         b.barrier();
 
@@ -67,15 +68,15 @@ class ImportsTest {
     }
 
     @Test
-    void onlyTheAccountThatWasAskedAnswersAndOnlyInTime() throws IOException {
+    void onlyTheExportingAccountMayRespondAndOnlyInTime() throws IOException {
         ways(
-                new Way("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "ask"), ONE)),
-                new Way(
+                new ImportRoute("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "ask"), ONE)),
+                new ImportRoute(
                         "B",
                         "hurry",
                         new SubjectImport(
                                 "A", SubjectImport.mapper("hurry", "hurry"), new Answers(false, Duration.ZERO))),
-                new Way("A", "other", new SubjectImport("B", SubjectImport.mapper("other", "other"), ONE)));
+                new ImportRoute("A", "other", new SubjectImport("B", SubjectImport.mapper("other", "other"), ONE)));
         a.send("SUB * 1\r\n");
         a.barrier();
         b.send("SUB inbox 1\r\nPUB ask inbox 0\r\n\r\nPUB hurry inbox 0\r\n\r\n");
@@ -95,8 +96,8 @@ class ImportsTest {
     }
 
     @Test
-    void aRequestCrossesAndItsAnswerComesBack() throws IOException {
-        ways(new Way("B", "ask.*", new SubjectImport("A", SubjectImport.mapper("ask.*", "time.*"), ONE)));
+    void aServiceImportCarriesTheRequestAndItsResponse() throws IOException {
+        ways(new ImportRoute("B", "ask.*", new SubjectImport("A", SubjectImport.mapper("ask.*", "time.*"), ONE)));
         a.send("SUB time.* workers 1\r\n");
         a.barrier();
         b.send("SUB in.* 1\r\nPUB ask.now in.1 2\r\nhi\r\n");
@@ -112,8 +113,8 @@ class ImportsTest {
     }
 
     @Test
-    void whoAsksHearsThatNobodyIsThere() throws IOException {
-        ways(new Way("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "time"), ONE)));
+    void anImportedServiceWithoutSubscribersGivesNoResponders() throws IOException {
+        ways(new ImportRoute("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "time"), ONE)));
 
         b.send("SUB in.* 1\r\nPUB ask in.1 2\r\nhi\r\n");
 
@@ -121,8 +122,8 @@ class ImportsTest {
     }
 
     @Test
-    void whatIsNoLongerSharedStaysAtHome() throws IOException {
-        ways(new Way("A", "x", new SubjectImport("B", SubjectImport.mapper("x", "x"), null)));
+    void aRemovedImportStopsDelivering() throws IOException {
+        ways(new ImportRoute("A", "x", new SubjectImport("B", SubjectImport.mapper("x", "x"), null)));
         b.send("SUB x 1\r\n");
         b.barrier();
 
@@ -133,13 +134,13 @@ class ImportsTest {
         assertThat(b.barrier()).isEmpty();
     }
 
-    /** Each account that an operator has signed brings its own, and a reload the configuration's. */
+    /** Each operator-signed account supplies its own imports, and a reload supplies those of the configuration. */
     @Test
-    void waysOfOneOwnerStayWhenAnothersChange() throws IOException {
+    void importsOfOneOwnerStayWhenAnothersChange() throws IOException {
         SubjectMappings mappings =
                 new SubjectMappings(List.of(new Mapping("old", List.of(Destination.of("old", "x", 100)))));
         AccountImports ofA = new AccountImports(
-                List.of(new Way("A", "x", new SubjectImport("B", SubjectImport.mapper("x", "x"), null))),
+                List.of(new ImportRoute("A", "x", new SubjectImport("B", SubjectImport.mapper("x", "x"), null))),
                 Map.of("A", mappings));
         gateway.get().router().imports("A", ofA);
         b.send("SUB x 1\r\n");
@@ -154,7 +155,7 @@ class ImportsTest {
     }
 
     @Test
-    void subjectsMayGetOtherNamesByWeight() throws IOException {
+    void subjectsAreMappedByWeight() throws IOException {
         SubjectMappings mappings = new SubjectMappings(List.of(
                 new Mapping("v.*", List.of(Destination.of("v.*", "new.*", 20), Destination.of("v.*", "old.*", 30)))));
         gateway.get().router().imports(new AccountImports(List.of(), Map.of("A", mappings)));
@@ -173,7 +174,7 @@ class ImportsTest {
 
     @Test
     void aClientCannotClaimAnotherAccount() throws IOException {
-        ways(new Way("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "ask"), ONE)));
+        ways(new ImportRoute("B", "ask", new SubjectImport("A", SubjectImport.mapper("ask", "ask"), ONE)));
         a.send("SUB ask 1\r\n");
         a.barrier();
         String headers = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"C\"}\r\n\r\n";
@@ -197,7 +198,8 @@ class ImportsTest {
                         request -> request.requester().account().equals("A")
                                 ? consumerDelivers(request.reply())
                                 : gateway.answer(request, Bytes.utf8("not enabled")));
-        ways(new Way("B", "$JS.API.>", new SubjectImport("A", SubjectImport.mapper("$JS.API.>", "$JS.API.>"), ONE)));
+        ways(new ImportRoute(
+                "B", "$JS.API.>", new SubjectImport("A", SubjectImport.mapper("$JS.API.>", "$JS.API.>"), ONE)));
 
         b.send("SUB in 1\r\nPUB $JS.API.CONSUMER.MSG.NEXT.S.C in 0\r\n\r\n");
 
@@ -209,7 +211,7 @@ class ImportsTest {
         AtomicBoolean listens = new AtomicBoolean();
         SubjectOutbox outbox = gateway.get().outbox();
         AutoCloseable watch = outbox.watch("A", "push", () -> listens.set(outbox.hasInterest("A", "push", null)));
-        ways(new Way("A", "push", new SubjectImport("B", SubjectImport.mapper("push", "from.a"), null)));
+        ways(new ImportRoute("A", "push", new SubjectImport("B", SubjectImport.mapper("push", "from.a"), null)));
         assertThat(listens).isFalse();
 
         b.send("SUB from.a 1\r\n");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Speaks as a leaf node does. */
+/** Tests the leaf node listener with a raw client that acts as a leaf node. */
 class LeafListenerTest {
     private final List<RawClient> connections = new ArrayList<>();
     private Gateway gateway = open(AuthConfig.OPEN);
@@ -76,7 +76,7 @@ class LeafListenerTest {
         return stranger;
     }
 
-    /** A server that has logged in and told nothing. */
+    /** A leaf that has authenticated but sent no interest yet. */
     private RawClient leaf(String name, String more) throws IOException {
         RawClient leaf = stranger();
         leaf.send("CONNECT {\"name\":\"" + name + "\",\"remote_account\":\"$G\",\"headers\":true,\"protocol\":2" + more
@@ -95,7 +95,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void eachSideHearsWhatTheOtherListensTo() throws IOException {
+    void interestIsPropagatedInBothDirections() throws IOException {
         RawClient leaf = leaf("edge", "");
         RawClient client = client();
 
@@ -126,7 +126,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aLeafGetsNothingThatItDoesNotWant() throws IOException {
+    void aLeafGetsNoUnwantedMessages() throws IOException {
         RawClient leaf = leaf("edge", ",\"deny_pub\":[\"orders.1\"]");
         leaf.send("LS+ orders.*\r\n");
         next(leaf, "LS+ $LDS.");
@@ -138,7 +138,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aLeafTakesNoClientsPlace() throws IOException {
+    void aLeafDoesNotCountTowardMaxConnections() throws IOException {
         leaf("edge", "");
         RawClient client = client();
         SessionLimits limits = SessionLimits.DEFAULT;
@@ -156,7 +156,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void whoTellsAServerOfItsOwnInterestHasMadeALoop() throws IOException {
+    void aServersOwnInterestComingBackIsDetectedAsALoop() throws IOException {
         RawClient leaf = leaf("edge", "");
 
         leaf.send(next(leaf, "LS+ $LDS."));
@@ -165,7 +165,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aClientHasComeToTheWrongPort() throws IOException {
+    void aClientOnTheLeafPortIsRefused() throws IOException {
         RawClient client = stranger();
 
         client.send("CONNECT {\"lang\":\"go\",\"version\":\"1\"}\r\n");
@@ -174,7 +174,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aClusterIsNoLeafOfItself() throws IOException {
+    void aLeafFromTheSameClusterIsRefused() throws IOException {
         RawClient leaf = stranger();
 
         leaf.send("CONNECT {\"name\":\"edge\",\"cluster\":\"hub\"}\r\n");
@@ -183,7 +183,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aServerThatComesAgainReplacesItsConnection() throws IOException {
+    void aReconnectingLeafReplacesItsOldConnection() throws IOException {
         RawClient former = leaf("edge", "");
         leaf("other", "");
 
@@ -206,7 +206,7 @@ class LeafListenerTest {
     }
 
     @Test
-    void aLeafMayDoWhatItsUserMay() throws IOException {
+    void aLeafHasThePermissionsOfItsUser() throws IOException {
         gateway.close();
         User user = new User(
                 "edge",

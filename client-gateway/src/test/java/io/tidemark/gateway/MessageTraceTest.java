@@ -22,7 +22,7 @@ class MessageTraceTest {
     }
 
     @Test
-    void whoAsksHearsWhoGetsTheMessage() throws IOException {
+    void aTraceListsTheMessagesReceivers() throws IOException {
         RawClient subscriber = gateway.client();
         subscriber.send("SUB a.* 1\r\nSUB a.b q 2\r\nSUB told 3\r\n");
         subscriber.barrier();
@@ -40,7 +40,7 @@ class MessageTraceTest {
     }
 
     @Test
-    void nobodyGetsWhatIsOnlyTraced() throws IOException {
+    void aTraceOnlyMessageIsNotDelivered() throws IOException {
         RawClient subscriber = gateway.client();
         subscriber.send("SUB a.b 1\r\nSUB told 3\r\n");
         subscriber.barrier();
@@ -55,7 +55,7 @@ class MessageTraceTest {
     }
 
     @Test
-    void whoMayNotSendTheAnswerMayNotAsk() throws IOException {
+    void tracingNeedsPublishPermissionForTheTraceDestination() throws IOException {
         SubjectPermissions all = new SubjectPermissions(List.of(), List.of());
         User limited = new User("u", "A", new SubjectPermissions(List.of("a.b"), List.of()), all, null);
         gateway.restart(AuthConfig.of(Map.of("u", new Login("", limited))).withNoAuthUser("u"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node ends while its clients have calls under way. */
+/** A node shuts down while its clients have requests in flight. */
 class NodeShutdownTest {
     private static final ClusterSecret SECRET = ClusterSecret.drawn();
 
@@ -77,7 +77,7 @@ class NodeShutdownTest {
     }
 
     @Test
-    void answersFollowAClientToItsNextNodeOnce() throws IOException {
+    void responsesAreForwardedOnceToTheClientsNextNode() throws IOException {
         RawClient before = leaving.client();
         before.send("SUB _INBOX.c.* 1\r\nPUB ask _INBOX.c.1 0\r\n\r\n");
         service.lines(2);
@@ -102,7 +102,7 @@ class NodeShutdownTest {
     }
 
     @Test
-    void aRunOfMessagesFromAnotherNodeIsAsEachAloneWouldBe() throws IOException {
+    void aRunOfMessagesFromAnotherNodeIsDeliveredLikeSingleMessages() throws IOException {
         RawClient counting = staying.client();
         counting.send("SUB few 1\r\nUNSUB 1 2\r\n");
         await("it is known")
@@ -123,7 +123,7 @@ class NodeShutdownTest {
     }
 
     @Test
-    void whatWaitsInALinkLeavesBeforeItCloses() {
+    void aLinkFlushesItsQueueBeforeItCloses() {
         Bytes payload = Bytes.wrap(new byte[100_000]);
         for (int i = 0; i < 200; i++) {
             leaving.get().outbox().publish("$G", "ask", Bytes.EMPTY, payload);

@@ -12,14 +12,14 @@ import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A gateway without streams that lets clients in. It ends with the test, as do its clients. */
+/** A JUnit extension that runs a gateway without streams. The gateway and its clients are closed after each test. */
 final class OpenGateway implements AfterEachCallback {
     private final HeapBudget memory;
     private final List<RawClient> clients = new ArrayList<>();
     private Gateway gateway;
     private int port;
 
-    /** Where everybody may do everything. */
+    /** Starts a gateway without authentication. */
     OpenGateway() {
         this(HeapBudget.ofThisProcess());
     }
@@ -36,12 +36,12 @@ final class OpenGateway implements AfterEachCallback {
         return opened;
     }
 
-    /** Puts another one in its place, for these users. */
+    /** Replaces the gateway with one that has this auth configuration. */
     void restart(AuthConfig auth) {
         restart(GatewayMain.config(-1, auth));
     }
 
-    /** The same, for clients that come in through this door. */
+    /** Replaces the gateway with one that has this listener and auth configuration. */
     void restart(ListenerConfig listener, AuthConfig auth) {
         restart(GatewayMain.config(listener, auth));
     }
@@ -55,7 +55,7 @@ final class OpenGateway implements AfterEachCallback {
         return gateway;
     }
 
-    /** A service's answer. Returns false where nobody listens to it, as far as this node knows. */
+    /** Sends a service's response. Returns false if this node knows of no subscriber for it. */
     boolean answer(InternalService.Request request, Bytes payload) {
         return gateway.outbox()
                 .deliver(
@@ -77,7 +77,7 @@ final class OpenGateway implements AfterEachCallback {
         return known(RawClient.connected(port));
     }
 
-    /** A client that has read INFO and said nothing. */
+    /** A client that has read INFO and sent nothing. */
     RawClient stranger() throws IOException {
         RawClient client = silent();
         client.line();

@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/** A client that says exactly what the test says. */
+/** A minimal NATS client that sends exactly the protocol text that the test gives it. */
 final class RawClient implements Closeable {
     static final String CONNECT =
             "CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true,\"no_responders\":true}\r\n";
@@ -21,7 +21,7 @@ final class RawClient implements Closeable {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** On a connection that is there. */
+    /** Uses an already connected socket. */
     RawClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
@@ -29,7 +29,7 @@ final class RawClient implements Closeable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** Reads one line and not a byte more: TLS may follow. */
+    /** Reads exactly one line without reading ahead, since a TLS handshake may follow. */
     static String firstLine(Socket socket) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = socket.getInputStream().read();
@@ -40,7 +40,7 @@ final class RawClient implements Closeable {
         return line.toString();
     }
 
-    /** Connected, with headers and no-responders, INFO read. */
+    /** Returns a client that has read INFO and sent CONNECT with headers and no-responders enabled. */
     static RawClient connected(int port) throws IOException {
         RawClient client = new RawClient(port);
         client.line();
@@ -54,7 +54,7 @@ final class RawClient implements Closeable {
         socket.getOutputStream().flush();
     }
 
-    /** All that comes until the answer to a ping sent now. */
+    /** Sends a PING and returns everything received before its PONG. */
     String barrier() throws IOException {
         send("PING\r\n");
         StringBuilder before = new StringBuilder();
@@ -64,7 +64,7 @@ final class RawClient implements Closeable {
         return before.toString();
     }
 
-    /** The next line but the server's pings, which come when they like: they are answered. */
+    /** Returns the next line. The server's PINGs, which can arrive at any time, are answered and skipped. */
     String line() throws IOException {
         String line = nextLine();
         while (line.equals("PING\r\n")) {
@@ -74,7 +74,7 @@ final class RawClient implements Closeable {
         return line;
     }
 
-    /** Up to and with the next LF; what there is where the connection ends. */
+    /** Reads up to and including the next LF, or to the end of the connection. */
     private String nextLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c >= 0; c = in.read()) {
@@ -86,7 +86,7 @@ final class RawClient implements Closeable {
         return line.toString();
     }
 
-    /** So many lines. */
+    /** Reads the given number of lines. */
     String lines(int count) throws IOException {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < count; i++) {
@@ -95,7 +95,7 @@ final class RawClient implements Closeable {
         return lines.toString();
     }
 
-    /** All that comes until the server closes. */
+    /** Reads everything until the server closes the connection. */
     String rest() throws IOException {
         return new String(in.readAllBytes(), ISO_8859_1);
     }

@@ -120,13 +120,13 @@ class StorelessNodeTest {
         toStoring.close();
     }
 
-    /** False where nobody listens to the answer as far as this node knows: it would be lost. */
+    /** Returns false if this node knows of no subscriber for the response, which would then be lost. */
     private boolean answer(Request request) {
         return storing.answer(request, Bytes.utf8(request.subject()));
     }
 
     @Test
-    void theApiAnswersEachInboxHoweverNew() throws IOException {
+    void theApiResponseReachesAnInboxThatWasJustSubscribed() throws IOException {
         RawClient client = storeless.client();
 
         for (int i = 0; i < 200; i++) {
@@ -136,7 +136,7 @@ class StorelessNodeTest {
     }
 
     @Test
-    void whatTheOtherNodeDoesNotServeHasNoResponders() throws IOException {
+    void aSubjectThatTheOtherNodeDoesNotServeHasNoResponders() throws IOException {
         RawClient client = storeless.client();
 
         client.send("SUB in 1\r\nPUB $JS.ACK.s.c.1.1.1.1.0 in 0\r\n\r\n");
@@ -171,7 +171,7 @@ class StorelessNodeTest {
     }
 
     @Test
-    void aSubjectThatItsStreamGivesUpHasNoResponders() throws Exception {
+    void aSubjectRemovedFromItsStreamHasNoResponders() throws Exception {
         RawClient client = storeless.client();
         client.send("SUB in 1\r\n");
         storing.get().streams().update(stream("s.*"));
@@ -187,7 +187,7 @@ class StorelessNodeTest {
         assertThat(stored).allMatch(FIRST::equals);
     }
 
-    /** The first messages may come before the client's node knows the stream. */
+    /** The first messages may arrive before the client's node knows the stream. */
     private void publishUntilStored(RawClient client) throws Exception {
         do {
             client.send("PUB " + FIRST + " 0\r\n\r\n");

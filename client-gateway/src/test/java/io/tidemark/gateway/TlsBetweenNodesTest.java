@@ -25,7 +25,7 @@ final class TlsBetweenNodesTest {
     }
 
     @Test
-    void theLowestVersionHolds() throws Exception {
+    void theMinimumVersionIsEnforced() throws Exception {
         TlsSettings any = NODE.settings();
         TlsSettings newest = new TlsSettings(
                 any.identities(),
@@ -47,7 +47,7 @@ final class TlsBetweenNodesTest {
         assertThatThrownBy(() -> Tls.betweenNodes(NODE.mapped().settings())).hasMessageContaining("verify_and_map");
     }
 
-    /** A node with these settings accepts a connection from one without restrictions, which speaks that protocol. */
+    /** Connects a node without restrictions, using the given TLS protocol, to a node with these settings. */
     private static void handshake(TlsSettings settings, String protocol) throws Exception {
         SSLEngine dialling = Tls.betweenNodes(NODE.settings()).createSSLEngine();
         dialling.setUseClientMode(true);

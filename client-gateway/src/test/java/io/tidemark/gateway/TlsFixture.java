@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS with the certificates in {@code src/test/resources/tls}, on both sides. */
+/** Sets up TLS for servers and clients with the certificates in {@code src/test/resources/tls}. */
 record TlsFixture(
         Identity identity,
         boolean verify,
@@ -53,7 +53,7 @@ record TlsFixture(
         return new TlsFixture(identity, true, map, pinned, waits);
     }
 
-    /** With one more certificate. */
+    /** The settings with an additional certificate. */
     TlsSettings settingsWith(String other) {
         TlsSettings one = settings();
         return new TlsSettings(
@@ -81,12 +81,12 @@ record TlsFixture(
                 Version.TLS_1_2);
     }
 
-    /** A client on that socket, after its handshake; {@code identity} is empty for one without a certificate. */
+    /** Runs the client handshake on the socket. {@code identity} is empty for a client without a certificate. */
     static SSLSocket client(Socket plain, String identity) throws IOException {
         return client(plain, identity, "localhost");
     }
 
-    /** The same, asking for the certificate of that host. */
+    /** Runs the client handshake and requests the certificate of the given host (SNI). */
     static SSLSocket client(Socket plain, String identity, String host) throws IOException {
         try {
             KeyStore trusted = emptyStore();

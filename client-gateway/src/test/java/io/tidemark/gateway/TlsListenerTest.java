@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that come in through TLS, in each way that it is spoken. */
+/** Tests client connections over TLS, with each handshake mode. */
 class TlsListenerTest {
     private static final Duration NONE = Duration.ZERO;
 
@@ -38,7 +38,7 @@ class TlsListenerTest {
         return new Socket(InetAddress.getLoopbackAddress(), gateway.port());
     }
 
-    /** INFO in the clear, then TLS. */
+    /** Reads INFO in plaintext, then starts TLS. */
     private RawClient afterInfo(String identity) throws IOException {
         Socket plain = connect();
         assertThat(RawClient.firstLine(plain)).startsWith("INFO ");
@@ -74,7 +74,7 @@ class TlsListenerTest {
     }
 
     @Test
-    void whoIsSilentGetsInfoAfterAWhile() throws IOException {
+    void aSilentClientGetsInfoAfterTheFallbackDelay() throws IOException {
         start(TlsFixture.of("server", "server").timeout(Duration.ofMillis(200)), false, AuthConfig.OPEN);
 
         RawClient eager = new RawClient(TlsFixture.client(connect(), ""));
@@ -94,7 +94,7 @@ class TlsListenerTest {
     }
 
     @Test
-    void aPlainClientIsClosedWhereTlsIsRequired() throws IOException {
+    void aPlainClientIsClosedIfTlsIsRequired() throws IOException {
         start(TlsFixture.of("server", "server"), false, AuthConfig.OPEN);
         RawClient plain = new RawClient(connect());
         plain.line();
@@ -117,7 +117,7 @@ class TlsListenerTest {
     }
 
     @Test
-    void aCertificatesSubjectMatchesInItsOwnCaseOnly() throws IOException {
+    void aCertificatesSubjectIsMatchedCaseSensitively() throws IOException {
         User bob = User.of("ou=dev, cn=BOB, o=Acme", "B");
         start(TlsFixture.of("server", "server").mapped(), false, AuthConfig.of(Map.of(bob.name(), new Login("", bob))));
         RawClient client = afterInfo("bob");
@@ -136,7 +136,7 @@ class TlsListenerTest {
     }
 
     @Test
-    void onlyPinnedKeysMayComeIn() throws IOException {
+    void onlyPinnedKeysMayConnect() throws IOException {
         start(
                 TlsFixture.of("server", "server").pinned(Set.of(TlsFixture.fingerprint("alice"))),
                 false,
@@ -170,7 +170,7 @@ class TlsListenerTest {
     }
 
     @Test
-    void aNewCertificateIsForNewConnections() throws IOException {
+    void aNewCertificateAppliesToNewConnections() throws IOException {
         start(TlsFixture.of("server", "server"), false, AuthConfig.OPEN);
         RawClient old = afterInfo("");
         Tls other = Tls.of(TlsFixture.of("ec", "ec").settings());
@@ -189,7 +189,7 @@ class TlsListenerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bob", "encrypted", "ec", "missing"})
-    void aKeyThatCannotBeUsedIsNamed(String key) {
+    void anUnusableKeyIsNamedInTheError(String key) {
         assertThatThrownBy(
                         () -> Tls.of(TlsFixture.of("server", key).timeout(NONE).settings()))
                 .isInstanceOf(TlsException.class)

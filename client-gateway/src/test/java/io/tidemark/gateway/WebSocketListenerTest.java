@@ -81,7 +81,7 @@ class WebSocketListenerTest {
     }
 
     @Test
-    void pagesOfOtherHostsMayBeRefused() {
+    void otherOriginsMayBeRefused() {
         start(true, List.of(), AuthConfig.OPEN);
 
         assertThat(connect("Origin", "http://127.0.0.1:" + gateway.port()).socket)
@@ -96,7 +96,7 @@ class WebSocketListenerTest {
     }
 
     @Test
-    void pagesMayBeNamed() {
+    void allowedOriginsMayBeListed() {
         start(false, List.of("https://app.example"), AuthConfig.OPEN);
 
         assertThat(connect("Origin", "https://app.example").socket).isNotNull();
@@ -111,7 +111,7 @@ class WebSocketListenerTest {
         "here, http://here, dGlkZW1hcmsgc2l4dGVlbg==, 8, 400 Bad Request",
         "here, http://here, short, 13, 400 Bad Request"
     })
-    void anUpgradeIsJudgedByItsHeaders(String host, String origin, String key, int version, String status)
+    void anUpgradesHeadersAreValidated(String host, String origin, String key, int version, String status)
             throws IOException {
         start(true, List.of(), AuthConfig.OPEN);
         RawClient client = gateway.silent();
@@ -126,7 +126,7 @@ class WebSocketListenerTest {
         }
     }
 
-    /** Keeps all that comes. */
+    /** Collects everything that it receives. */
     private static final class Client implements WebSocket.Listener {
         private final BlockingQueue<String> frames = new LinkedBlockingQueue<>();
         private @Nullable WebSocket socket;
@@ -144,7 +144,7 @@ class WebSocketListenerTest {
                     .join();
         }
 
-        /** Up to where it ends so. */
+        /** Waits for the given text and returns everything received up to it. */
         String until(String end) throws InterruptedException {
             StringBuilder text = new StringBuilder();
             while (!text.toString().endsWith(end)) {

@@ -1,4 +1,4 @@
-/** Clients against a whole gateway. */
+/** Tests that run clients against a complete gateway. */
 @NullMarked
 package io.tidemark.gateway;
 

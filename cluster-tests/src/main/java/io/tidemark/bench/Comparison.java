@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Runs each scenario on each server, in pairs whose order alternates, each time on a new cluster that has done the
- * same work before, and prints what was measured.
+ * Runs each scenario on each server and prints the results. The order of the servers alternates from pair to pair, and
+ * each run gets a new cluster that is warmed up with the same work.
  */
 final class Comparison {
     private final Options options;
@@ -75,7 +75,7 @@ final class Comparison {
                 out.println("{\"scenario\":\"%s\",\"server\":\"%s\",\"pair\":%d,\"failed\":\"%s\"}"
                         .formatted(
                                 scenario.name(), server.name(), pair + 1, quoted(String.valueOf(wrong.getMessage()))));
-                System.err.println(cluster.lastWords());
+                System.err.println(cluster.logTail());
             }
         }
     }

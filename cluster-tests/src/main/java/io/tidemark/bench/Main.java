@@ -9,7 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The program behind {@code cluster-tests/bench}. */
+/** The entry point of {@code cluster-tests/bench}. */
 public final class Main {
     private Main() {}
 

@@ -11,13 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command line asks for.
+ * The benchmark's command-line options.
  *
  * @param servers the first is compared with each of the others
- * @param load of the measured run; its operations are messages, to be divided by the scenario's share
- * @param warmUp messages of the run before, which isn't measured
- * @param rounds how often the measured run is made on the same servers, at least
- * @param duration for which the rounds go on, at least
+ * @param load the load of the measured run; its operations are messages, to be divided by the scenario's {@code
+ *     messagesPerOperation}
+ * @param warmUp the number of messages in the unmeasured warm-up run
+ * @param rounds the minimum number of measured runs on the same servers
+ * @param duration the minimum total duration of those runs
  */
 record Options(
         List<ServerChoice> servers,

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Medians of all runs, and medians of the ratios of the first server to the others, pair by pair. */
+/**
+ * The results table: each server's median over all runs, and the median of the per-pair ratios of the first server to
+ * each other server.
+ */
 final class RatioTable {
     private record Row(String scenario, String figure) {}
 

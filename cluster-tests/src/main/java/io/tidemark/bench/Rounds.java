@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The figures of the runs that were made one after the other on the same servers. */
+/** The results of consecutive runs on the same servers. */
 final class Rounds {
     private final List<Map<String, Double>> rounds = new ArrayList<>();
 

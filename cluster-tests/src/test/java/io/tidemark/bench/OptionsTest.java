@@ -17,7 +17,7 @@ class OptionsTest {
     }
 
     @Test
-    void quickEndsAfterOneRoundWhateverCameBeforeIt() {
+    void quickRunsOneRoundRegardlessOfEarlierOptions() {
         Options options = Options.parse(new String[] {"a=/bin/sh", "--rounds", "6", "--seconds", "72", "--quick"});
 
         assertThat(options.rounds()).isOne();
@@ -35,7 +35,7 @@ class OptionsTest {
     }
 
     @Test
-    void aStarNamesAllScenariosThatBeginSo() {
+    void aTrailingStarSelectsScenariosByPrefix() {
         assertThat(parse("a=/a --only r3-size*,r1-async").scenarios())
                 .extracting(Scenario::name)
                 .contains("r3-size-16", "r3-size-8192", "r1-async")
@@ -61,7 +61,7 @@ class OptionsTest {
                 "a=/a --only r9",
                 "a=/a --loud 1"
             })
-    void mistakesAreNamed(String words) {
+    void invalidArgumentsAreReported(String words) {
         assertThatThrownBy(() -> parse(words)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -18,16 +18,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What the state machines, and all classes of ours that they reach, use of other code; {@code apply-may-use.txt} allows it. */
+/**
+ * Finds the external code used by the state machines and by all Tidemark classes reachable from them, and checks it
+ * against {@code apply-may-use.txt}.
+ */
 final class ApplyAllowList {
-    /** Their classes implement interfaces that apply uses too: stores, and the leader's cache of blocks. */
+    /**
+     * Excluded packages. Their classes (stores, and the leader's block cache) implement interfaces that apply also
+     * uses.
+     */
     private static final String[] NOT_APPLY = {
         "..storage.rocks..", "..storage.memory..", "..raft.ratis..", "..stream.leader.."
     };
 
     private ApplyAllowList() {}
 
-    /** One line of the file. No users: anybody. */
+    /** One line of the file. Empty {@code users} allows any class. */
     private record Allowance(String owner, List<String> members, List<String> users) {
         static Allowance parse(String line) {
             String[] parts = line.split(" in ", 2);
@@ -56,7 +62,7 @@ final class ApplyAllowList {
         }
     }
 
-    /** The uses that the file doesn't allow, each as a line that would. */
+    /** The uses that the file doesn't allow, each formatted as the line that would allow it. */
     static SortedSet<String> violations(JavaClasses classes) throws IOException {
         List<Allowance> allowed = read();
         return reached(classes).stream()
@@ -69,7 +75,7 @@ final class ApplyAllowList {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** For a member that one of our classes inherits, the class that it comes from. */
+    /** The class that declares the member, even if one of our classes inherits it. */
     private static JavaClass declarer(JavaAccess<?> access) {
         JavaClass owner = access.getTargetOwner();
         return isOurs(owner)
@@ -80,7 +86,7 @@ final class ApplyAllowList {
                 : owner;
     }
 
-    /** Follows code, not types, and goes on from an interface to its implementations. */
+    /** Follows code references, not type references, and continues from an interface to its implementations. */
     private static Set<JavaClass> reached(JavaClasses classes) {
         Set<JavaClass> reached = new LinkedHashSet<>();
         Deque<JavaClass> next =

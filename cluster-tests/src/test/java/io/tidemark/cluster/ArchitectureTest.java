@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
         packages = {"io.tidemark", "org.apache.ratis.server"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutRatisItself.class})
 class ArchitectureTest {
-    /** In the packages of Ratis, only our own classes. */
+    /** Of the classes in Ratis' packages, imports only our own. */
     static final class WithoutRatisItself implements ImportOption {
         private static final String OURS = FeatureLevels.class
                 .getProtectionDomain()
@@ -166,7 +166,7 @@ class ArchitectureTest {
                 .resideInAPackage(library);
     }
 
-    /** Of our own packages, only these. */
+    /** A rule that, among our own packages, {@code who} depends only on {@code whom}. */
     private static ArchRule sees(String who, String... whom) {
         DescribedPredicate<JavaClass> ours = JavaClass.Predicates.resideInAPackage("io.tidemark..");
         return noClasses()

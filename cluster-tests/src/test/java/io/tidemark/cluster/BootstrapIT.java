@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How three empty nodes become one cluster, once. */
+/** Three empty nodes bootstrap exactly one cluster. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
 class BootstrapIT {
@@ -24,7 +24,7 @@ class BootstrapIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"n3 n1 n2", "n2 n3 n1"})
-    void oneClusterIsFoundedInEachOrderOfStarting(String order) throws Exception {
+    void oneClusterIsBootstrappedInEveryStartOrder(String order) throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             for (String name : order.split(" ", -1)) {
                 cluster.node(name).start();

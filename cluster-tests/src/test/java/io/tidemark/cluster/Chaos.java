@@ -4,11 +4,14 @@ import clojure.java.api.Clojure;
 import clojure.lang.IFn;
 import java.util.List;
 
-/** The way into the harness of faults, which is written in Clojure: {@code src/test/clojure/tidemark/chaos}. */
+/**
+ * The Java entry point to the fault injection harness, which is written in Clojure: {@code
+ * src/test/clojure/tidemark/chaos}.
+ */
 final class Chaos {
     private Chaos() {}
 
-    /** A function of a namespace, which is loaded. */
+    /** Loads the namespace and returns one of its functions. */
     static IFn function(String namespace, String name) {
         Clojure.var("clojure.core", "require").invoke(Clojure.read(namespace));
         return Clojure.var(namespace, name);

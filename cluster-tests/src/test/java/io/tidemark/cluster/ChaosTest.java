@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The tests of the harness itself: those who judge are given good and bad histories. */
+/** Tests the harness itself by giving its checkers valid and invalid histories. */
 class ChaosTest {
     private static final List<String> NAMESPACES = List.of(
             "tidemark.chaos.faults-test",
@@ -31,7 +31,7 @@ class ChaosTest {
         return ((Map<String, IFn>) Chaos.function("tidemark.chaos.tests", "of").invoke(namespace)).entrySet().stream();
     }
 
-    /** A function that returns what failed, as text. */
+    /** Wraps a function that returns its failures as text. */
     private static DynamicTest test(Map.Entry<String, IFn> test) {
         return DynamicTest.dynamicTest(
                 test.getKey(), () -> assertThat(test.getValue().invoke()).isEqualTo(""));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only shows between nodes. One cluster for all, so each test names its own streams. */
+/** Behaviour that involves several nodes. All tests share one cluster, so each uses its own stream names. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
 class ClusterStoriesIT {
@@ -48,7 +48,7 @@ class ClusterStoriesIT {
         cluster.close();
     }
 
-    /** A repeated delete may find that the one before was done. */
+    /** A retried delete may find that the previous attempt succeeded. */
     private static boolean isDeleted(JetStreamManagement management, String stream, boolean isRepeated)
             throws IOException, JetStreamApiException {
         try {
@@ -61,7 +61,7 @@ class ClusterStoriesIT {
         }
     }
 
-    /** A pull that waits at a leader that goes ends with it. */
+    /** May fail temporarily: a waiting pull is terminated when its leader goes away. */
     private static boolean isDelivered(ConsumerContext consumer) {
         try {
             return consumer.next(Duration.ofSeconds(20)) != null;
@@ -80,7 +80,10 @@ class ClusterStoriesIT {
                 .build();
     }
 
-    /** A busy machine's client may be too slow for a loan, so it reads again and again: always all, in order. */
+    /**
+     * On a busy machine the client may be too slow to get a consumer lease, so it reads repeatedly, each time all
+     * messages in order.
+     */
     @Test
     void aFollowersClientReadsInOrderFromThatNodesReplica() throws Exception {
         int messages = 30_000;
@@ -115,7 +118,10 @@ class ClusterStoriesIT {
         return messages;
     }
 
-    /** With two pulls under way, as clients do; halfway the consumer's info has to know all that has come. */
+    /**
+     * Reads with two pulls in flight, as clients do. Halfway through, the consumer info must reflect every message
+     * received.
+     */
     private static void readInOrder(Connection reader, Subscription inbox, int messages) {
         int batch = 100;
         String name = NUID.nextGlobal();
@@ -157,7 +163,7 @@ class ClusterStoriesIT {
     }
 
     @Test
-    void aPublishOnAnyNodeRightAfterACreateIsTaken() throws Exception {
+    void aPublishOnAnyNodeRightAfterACreateIsAccepted() throws Exception {
         try (Connection one = cluster.connect(cluster.node("n1"));
                 Connection two = cluster.connect(cluster.node("n2"));
                 Connection three = cluster.connect(cluster.node("n3"))) {
@@ -176,7 +182,7 @@ class ClusterStoriesIT {
     }
 
     @Test
-    void aPullRightAfterItsInboxIsServedFromAnotherNode() throws Exception {
+    void aPullRightAfterSubscribingToItsInboxIsServedFromAnotherNode() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             cluster.create(connection, config("INBOX", 3));
             JetStream jetStream = TestCluster.jetStream(connection);
@@ -231,7 +237,7 @@ class ClusterStoriesIT {
     }
 
     @Test
-    void aStreamCreatedAgainUnderItsNameIsAnotherOne() throws Exception {
+    void aStreamRecreatedUnderTheSameNameIsANewStream() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             JetStreamManagement management = connection.jetStreamManagement();
             JetStream jetStream = TestCluster.jetStream(connection);
@@ -263,7 +269,7 @@ class ClusterStoriesIT {
     }
 
     @Test
-    void aStreamWithoutAMajorityDoesntFreezeTheConnectionsOthers() throws Exception {
+    void aStreamWithoutAQuorumDoesNotBlockOtherStreamsOnTheConnection() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             JetStream jetStream = TestCluster.jetStream(connection);
             List<String> away = new ArrayList<>();
@@ -338,7 +344,7 @@ class ClusterStoriesIT {
     }
 
     @Test
-    void aConsumerThatWasCreatedIsThereWhateverLeaderDies() throws Exception {
+    void aCreatedConsumerSurvivesTheDeathOfAnyLeader() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             cluster.create(connection, config("LED", 3));
             String leader = cluster.leader(connection, "LED");

@@ -72,8 +72,8 @@ final class CommandCodecsTest {
         if (named.isEnum()) {
             return oneOf(named.getEnumConstants());
         }
-        if (named == MetaCommand.Once.class) {
-            return new MetaCommand.Once("id", 7, ((MetaCommand) any(MetaCommand.class)).unwrapped());
+        if (named == MetaCommand.Deduplicated.class) {
+            return new MetaCommand.Deduplicated("id", 7, ((MetaCommand) any(MetaCommand.class)).unwrapped());
         }
         return named.isSealed() ? any(oneOf(named.getPermittedSubclasses())) : anyRecord(named);
     }

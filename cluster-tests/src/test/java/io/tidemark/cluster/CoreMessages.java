@@ -16,7 +16,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** Counts core messages while a node restarts: whatever a node has confirmed by a flush reaches a subscriber that stays, once. */
+/**
+ * Counts core messages while a node restarts: every message confirmed by a flush must reach a subscriber on another
+ * node exactly once.
+ */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 final class CoreMessages {
     private static final String SUBJECT = "counted";
@@ -31,7 +34,10 @@ final class CoreMessages {
         this.cluster = cluster;
     }
 
-    /** Publishes through all nodes while {@code trouble} runs. Returns the problems that it reports, and those of the messages. */
+    /**
+     * Publishes through all nodes while {@code trouble} runs. Returns the problems that {@code trouble} reports, and
+     * those found in the deliveries.
+     */
     List<String> during(TestNode staying, Callable<List<String>> trouble) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (Connection reader = cluster.connect(staying)) {

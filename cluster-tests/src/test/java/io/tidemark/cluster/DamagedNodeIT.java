@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage to what all of a node's streams stand on heals from the other nodes, without an operator. */
+/** Damage to the storage that all of a node's streams share is repaired from the other nodes, without an operator. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
 class DamagedNodeIT {
@@ -21,7 +21,7 @@ class DamagedNodeIT {
     Path directory;
 
     @Test
-    void oneDamageAfterTheOtherHeals() throws Exception {
+    void aNodeRecoversFromEachKindOfDamageInTurn() throws Exception {
         try (TestCluster cluster = TestCluster.three(directory)) {
             TestNode hit = cluster.node("n3");
             Path files = hit.directory().resolve("jetstream");
@@ -29,13 +29,14 @@ class DamagedNodeIT {
             fill(cluster, cluster.node("n1"), "S", 3);
             awaitHolding(cluster, hit, 2 * MESSAGES);
 
-            // The metadata's log is gone. The stream that only this node has must stay.
+            // The meta group's log is lost. The stream that exists only on this node must survive.
             hit.kill();
             Trees.delete(hit.metaLog());
             hit.start();
             awaitHolding(cluster, hit, 2 * MESSAGES);
 
-            // A copy of the directory comes back that lacks what the node has acknowledged since, and nobody publishes.
+            // An older copy of the directory is restored, without what the node has acknowledged since, while the
+            // stream is idle.
             hit.stop();
             Trees.copy(files, directory.resolve("copy"));
             hit.start();
@@ -48,7 +49,8 @@ class DamagedNodeIT {
             awaitHolding(cluster, hit, 3 * MESSAGES);
             assertThat(hit.hasLogged("runs on an older copy")).isTrue();
 
-            // The database can't be opened. The stream without another copy is said to be down, and isn't begun anew.
+            // The database can't be opened. The stream without another replica is reported as down, and isn't recreated
+            // empty.
             hit.stop();
             Trees.shorten(files.resolve("store"), "*.sst");
             hit.start();
@@ -64,7 +66,7 @@ class DamagedNodeIT {
             }
             awaitHolding(cluster, hit, 2 * MESSAGES);
 
-            // The files of large values are gone. That keeps no node from starting.
+            // The files of large values are lost. The node must still start.
             hit.stop();
             try (DirectoryStream<Path> values = Files.newDirectoryStream(files.resolve("store"), "*.blob")) {
                 int lost = 0;
@@ -77,7 +79,7 @@ class DamagedNodeIT {
             hit.start();
             awaitHolding(cluster, hit, 2 * MESSAGES);
 
-            // The node votes again, for the metadata and for the stream.
+            // The node votes again, in the meta group and in the stream's group.
             cluster.node("n1").kill();
             fill(cluster, hit, "S", 3);
             fill(cluster, hit, "NEW", 3);

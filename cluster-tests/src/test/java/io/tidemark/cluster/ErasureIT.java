@@ -25,7 +25,7 @@ class ErasureIT {
     private Path directory;
 
     @Test
-    void anErasedMessageLeavesAllFilesOfAllReplicasAlsoOfOneThatWasDown() throws Exception {
+    void anErasedMessageIsRemovedFromAllFilesOfAllReplicasIncludingOneThatWasDown() throws Exception {
         try (TestCluster cluster = TestCluster.three(directory);
                 Connection connection = cluster.connect(cluster.node("n1"))) {
             cluster.create(
@@ -69,7 +69,7 @@ class ErasureIT {
         }
     }
 
-    /** The disk's reserve is large, and holds nothing. */
+    /** Skips the disk reserve file, which is large and holds no data. */
     private static boolean isWritten(Path file) {
         return Files.isRegularFile(file) && !file.getFileName().toString().contains("reserve");
     }

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Thousands of streams of three replicas on three nodes. Some are written at a time while the nodes are killed in turn; each
- * message that was acked has to be there in the end. See {@code cluster-tests/soak}.
+ * A soak test with thousands of streams of three replicas on three nodes. It writes to some streams at a time while the
+ * nodes are killed in turn; every acked message must be stored at the end. See {@code cluster-tests/soak}.
  */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 final class ManyStreams implements AutoCloseable {
@@ -39,7 +39,10 @@ final class ManyStreams implements AutoCloseable {
         acked = new AtomicIntegerArray(streams);
     }
 
-    /** Minutes, a directory for the nodes' data, streams, and consumers of each, if there shall be any. */
+    /**
+     * Arguments: the duration in minutes, a directory for the nodes' data, the number of streams and, optionally, the
+     * number of consumers per stream.
+     */
     public static void main(String[] arguments) throws Exception {
         Duration time = Duration.ofMinutes(Long.parseLong(arguments[0]));
         Path directory = Files.createDirectories(Path.of(arguments[1]));
@@ -104,7 +107,10 @@ final class ManyStreams implements AutoCloseable {
         }
     }
 
-    /** Publishes to the next streams, each from a client of its own on one of the other nodes, while that one is killed. */
+    /**
+     * Publishes to the next streams, each from its own client on one of the other nodes, while {@code struck} is
+     * killed.
+     */
     private void write(int first, TestNode struck) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
         longestNanos.set(0);
@@ -152,7 +158,7 @@ final class ManyStreams implements AutoCloseable {
         });
     }
 
-    /** How many streams hold another number of messages than were acked. */
+    /** The number of streams whose message count differs from the number of acks. */
     private int lost() throws Exception {
         int lost = 0;
         try (Connection connection = cluster.connect(cluster.nodes().get(0))) {
@@ -178,7 +184,7 @@ final class ManyStreams implements AutoCloseable {
         }
     }
 
-    /** Something that may fail. */
+    /** A task that may throw. */
     private interface Work {
         void run() throws Exception;
     }

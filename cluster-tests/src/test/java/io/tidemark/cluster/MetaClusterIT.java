@@ -24,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The meta groups of several nodes on real Raft, without gateways: who founds, who joins, and what they agree on. */
+/**
+ * The meta group on several nodes with real Raft and no gateways: bootstrap, joining, and agreement on the metadata.
+ */
 class MetaClusterIT {
     private static final Duration TIMEOUT = TestCluster.TIMEOUT;
 
@@ -58,7 +60,7 @@ class MetaClusterIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aClusterIsFoundedOnlyOnceAllThatAreNamedAreThere() {
+    void aClusterBootstrapsOnlyOnceAllInitialMembersArePresent() {
         start("a", 3, 2);
         start("b", 3, 2);
 
@@ -72,7 +74,7 @@ class MetaClusterIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void streamsAreMadeAndDestroyedWhereTheImageSays() {
+    void streamsAreCreatedAndDestroyedOnTheirAssignedNodes() {
         threeNodes();
 
         MetaReply reply =
@@ -92,7 +94,7 @@ class MetaClusterIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void theClusterOutlivesItsLeaderAndTakesItBack() {
+    void theClusterSurvivesTheLossOfItsLeaderWhichThenRejoins() {
         threeNodes();
         String leader = await().atMost(TIMEOUT)
                 .until(() -> node("a").meta().leader(), Objects::nonNull)
@@ -150,7 +152,7 @@ class MetaClusterIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aNewerBuildIsRolledInAndItsLevelCountsOnceTheLastNodeHasIt() {
+    void aRollingUpgradeRaisesTheFeatureLevelAfterTheLastNode() {
         threeNodes();
 
         for (String name : List.of("a", "b", "c")) {
@@ -217,7 +219,7 @@ class MetaClusterIT {
         return Objects.requireNonNull(nodes.get(name), name);
     }
 
-    /** The image learns who votes after the change of members has committed. */
+    /** The image records the voters only after the membership change has committed. */
     private void awaitVoters(Set<String> voters) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values())
@@ -233,7 +235,7 @@ class MetaClusterIT {
                         .allSatisfy(node -> assertThat(node.joinedCluster()).isCompleted()));
     }
 
-    /** A delete whose outcome wasn't known may find nothing when it is asked for again. */
+    /** A delete whose outcome was unknown may find nothing when it is retried. */
     private void delete(String node, String stream) {
         AtomicInteger attempts = new AtomicInteger();
         MetaReply reply = eventually(() -> {
@@ -247,7 +249,7 @@ class MetaClusterIT {
         }
     }
 
-    /** What the change answers; asked again where no leader was found within its deadline, as on a slow machine. */
+    /** The command's reply. Retries if no leader was found before the deadline, as may happen on a slow machine. */
     private static MetaReply eventually(Supplier<CompletableFuture<MetaReply>> change) {
         return await().atMost(TIMEOUT)
                 .ignoreExceptionsMatching(MetaNode::isNotNow)

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The links between meta nodes of one process: everybody who is up and not cut off sees everybody else. */
+/** The links between in-process meta nodes. All nodes that are up and not partitioned can reach each other. */
 final class MetaNetwork {
     private final Map<String, MetaNode> up = new TreeMap<>();
     private final Map<String, Announcement> announced = new TreeMap<>();
@@ -54,7 +54,7 @@ final class MetaNetwork {
         return seen;
     }
 
-    /** Asks the node, if there is a link to it. */
+    /** Sends the request, if there is a link to the node. */
     CompletableFuture<Bytes> ask(String from, String to, Function<MetaNode, CompletableFuture<Bytes>> question) {
         Optional<MetaNode> node;
         synchronized (this) {

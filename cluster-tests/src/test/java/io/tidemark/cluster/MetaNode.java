@@ -48,7 +48,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A node that has a meta group on real Raft and nothing else: its streams are groups without messages. */
+/** A node with only a meta group on real Raft; its streams are Raft groups without messages. */
 final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamHosting, AutoCloseable {
     private final String name;
     private final Path directory;
@@ -66,7 +66,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
     private final Reconciler reconciler;
     private final CompletableFuture<Void> joined;
 
-    /** Starts at once; {@code store} is what an earlier run of the node left, null where there was none. */
+    /** Starts immediately. {@code store} is the store from an earlier run of the node; null if there was none. */
     MetaNode(
             String name,
             Path directory,
@@ -116,7 +116,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         reconciler.start();
     }
 
-    /** A stream for such nodes. */
+    /** A stream configuration for these nodes. */
     static StreamConfig stream(String name, int replicas) {
         return new StreamConfig(
                 name,
@@ -156,7 +156,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         return new TreeSet<>(hosted);
     }
 
-    /** The meta group's voters as this node sees them; empty where it has no group. */
+    /** The meta group's voters as this node sees them; empty if it has no group. */
     Set<String> voters() {
         Set<String> voters = new TreeSet<>();
         meta.group()
@@ -167,7 +167,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         return voters;
     }
 
-    /** The nodes that vote as this node's image has it. */
+    /** The voters according to this node's image. */
     Set<String> recordedVoters() {
         Set<String> voters = new TreeSet<>();
         meta.image().nodes().values().stream()
@@ -181,7 +181,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         reconciler.wake();
     }
 
-    /** Together: each waits for its host. */
+    /** Closes the nodes concurrently, because each waits for its host. */
     static void closeAll(Collection<MetaNode> nodes) {
         nodes.forEach(MetaNode::leave);
         CompletableFuture.allOf(nodes.stream()
@@ -190,25 +190,25 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
                 .join();
     }
 
-    /** Whether a change failed only because a leader was missing or slow: it may be asked for again. */
+    /** Whether a command failed only because a leader was missing or slow, so that it may be retried. */
     static boolean isNotNow(Throwable failure) {
         return failure instanceof TimeoutException
                 || failure instanceof UnavailableException
                 || failure.getCause() instanceof UnavailableException;
     }
 
-    /** The same node again, with what it has on its disk. */
+    /** Restarts the node on its existing data. */
     MetaNode restarted() {
         return restartedAt(featureLevel);
     }
 
-    /** The same as a build that speaks feature levels up to this one. */
+    /** Restarts the node as a build that supports feature levels up to this one. */
     MetaNode restartedAt(int level) {
         close();
         return new MetaNode(name, directory, network, routes, routesToOthers, store, level);
     }
 
-    /** The same node again after a power cut: what wasn't flushed is lost. */
+    /** Restarts the node after a power cut, which loses unflushed data. */
     MetaNode restartedAfter(Runnable damage) {
         close();
         store.crash();
@@ -223,7 +223,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         return new MetaNode(name, directory, network, routes, routesToOthers, null);
     }
 
-    /** Ratis' files of a group. */
+    /** The directory of a group's Ratis files. */
     Path log(GroupId group) {
         return directory.resolve(name).resolve("raft/groups/" + group + "/current");
     }
@@ -314,7 +314,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         stream.ifPresentOrElse(known -> hosted.remove(known.config().name()), hosted::clear);
     }
 
-    /** Nothing of it runs any more but its host. */
+    /** Stops everything except the node's Raft host. */
     void leave() {
         if (thread.isShutdown()) {
             return;
@@ -331,7 +331,7 @@ final class MetaNode implements MetaLink, Neighbours, SnapshotTransport, StreamH
         host.close();
     }
 
-    /** Nobody serves these groups. */
+    /** Ignores all events, because these groups serve no clients. */
     private static final class SilentListener<R, E> implements GroupListener<R, E> {
         @Override
         public void applied(Position position, List<Outcome<R, E>> outcomes) {}

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What three nodes promise when some of them die, or lose what they have. */
+/** The guarantees of a three-node cluster when nodes die or lose their data. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
 class NodeLossIT {
@@ -50,7 +50,7 @@ class NodeLossIT {
                 Publisher publisher = new Publisher(connection);
                 publisher.reach(200);
 
-                // What the machine alone holds up, where nothing has failed, isn't the election's time.
+                // Stalls that the machine causes without any failure don't count as election time.
                 Duration stall = Duration.ofNanos(publisher.longestGapNanos);
                 cluster.node(leader).kill();
                 long before = publisher.acked.size();
@@ -73,7 +73,7 @@ class NodeLossIT {
     }
 
     @Test
-    void consumersGoOnWhenTheLeaderDies() throws Exception {
+    void consumersContinueWhenTheLeaderDies() throws Exception {
         try (TestCluster cluster = TestCluster.three(directory)) {
             String leader = create(cluster);
             TestNode survivor = cluster.otherThan(leader);
@@ -110,7 +110,7 @@ class NodeLossIT {
     }
 
     @Test
-    void theDeathOfAllAtOnceLosesNothingAcked() throws Exception {
+    void killingAllNodesAtOnceLosesNothingAcked() throws Exception {
         try (TestCluster cluster = TestCluster.three(directory)) {
             create(cluster);
             List<Long> acked;
@@ -133,16 +133,16 @@ class NodeLossIT {
     }
 
     @Test
-    void aWipedNodeIsFilledAgainWhileClientsPublish() throws Exception {
+    void aWipedNodeIsRebuiltWhileClientsPublish() throws Exception {
         healsWhileClientsPublish(node -> Trees.delete(node.directory()));
     }
 
     @Test
-    void aDamagedLogIsFilledAgainWhileClientsPublish() throws Exception {
+    void aReplicaWithADamagedLogIsRebuiltWhileClientsPublish() throws Exception {
         healsWhileClientsPublish(node -> node.streamLogs().forEach(Trees::damageLog));
     }
 
-    /** The leader dies, and comes back with the damage; after that another node may die for ever. */
+    /** The leader dies and restarts with the damage. After its repair, another node can be lost permanently. */
     private void healsWhileClientsPublish(Consumer<TestNode> damage) throws Exception {
         try (TestCluster cluster = TestCluster.three(directory)) {
             TestNode damaged = cluster.node(create(cluster));
@@ -177,7 +177,7 @@ class NodeLossIT {
                 .isPresent();
     }
 
-    /** Its ack wait is longer than a slow machine takes for a batch: what comes twice was delivered in vain. */
+    /** The ack wait is longer than a slow machine needs for a batch, so any redelivery was unnecessary. */
     private static JetStreamSubscription worker(TestCluster cluster, Connection connection) {
         PullSubscribeOptions options = PullSubscribeOptions.builder()
                 .durable("worker")
@@ -189,7 +189,7 @@ class NodeLossIT {
                 "the worker subscribes", () -> connection.jetStream().subscribe("s.>", options));
     }
 
-    /** Also what was acked without an answer. */
+    /** Asks the server, so that acks whose confirmation was lost count too. */
     private static boolean isAllAcked(JetStreamSubscription worker) {
         try {
             ConsumerInfo info = worker.getConsumerInfo();
@@ -225,7 +225,7 @@ class NodeLossIT {
                 .isPresent();
     }
 
-    /** Empty where nobody can say, as while a leader is elected. */
+    /** Empty if the request fails, as during an election. */
     private static Optional<StreamInfo> info(Connection connection) {
         try {
             return Optional.of(connection.jetStreamManagement().getStreamInfo(STREAM));
@@ -257,7 +257,7 @@ class NodeLossIT {
         }
     }
 
-    /** Publishes its counter again and again, each once the last is acked, on a thread of its own. */
+    /** Publishes an increasing counter on its own thread, each message after the previous one is acked. */
     private static final class Publisher {
         private final List<Long> acked = new java.util.concurrent.CopyOnWriteArrayList<>();
         private final List<String> failures = new java.util.concurrent.CopyOnWriteArrayList<>();
@@ -305,7 +305,7 @@ class NodeLossIT {
                     .isTrue();
         }
 
-        /** For a publisher whose servers are gone. */
+        /** Stops a publisher whose servers are gone. */
         void abandon() {
             stopping = true;
         }

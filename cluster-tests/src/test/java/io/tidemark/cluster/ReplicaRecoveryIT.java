@@ -33,8 +33,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Lost and damaged copies on real Raft, without gateways: what heals, and what must stay down. The streams' groups carry
- * numbers: each write is the next one, and what a copy holds is the highest.
+ * Lost and damaged replicas on real Raft, without gateways: which ones recover, and which must stay down. The streams'
+ * groups replicate a counter: each write is the next number, and a replica's state is the highest.
  */
 @Tag("slow")
 class ReplicaRecoveryIT {
@@ -47,7 +47,7 @@ class ReplicaRecoveryIT {
     private final Map<String, MetaNode> nodes = new ConcurrentSkipListMap<>();
     private volatile int written;
 
-    /** Of the stream's replicas before the damage: their repair raises it. */
+    /** The revision of the stream's replica set before the damage; a repair increases it. */
     private long soundRevision;
 
     @BeforeEach
@@ -67,7 +67,7 @@ class ReplicaRecoveryIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aDamagedLogIsFilledFromTheOthers() {
+    void aReplicaWithADamagedLogIsRebuiltFromTheOthers() {
         create("S", 3);
         write("S", 50);
 
@@ -78,7 +78,7 @@ class ReplicaRecoveryIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void theLeadersLostDirectoryIsFilledFromTheOthers() {
+    void theLeadersLostDirectoryIsRebuiltFromTheOthers() {
         create("S", 3);
         write("S", 50);
         String leader = leader("S").name();
@@ -91,7 +91,7 @@ class ReplicaRecoveryIT {
         assertHealedAndCounting(leader);
     }
 
-    /** The story of the wiped node that returns under its old name while the others still list the old peer. */
+    /** A wiped node returns under its old name while the others still list the old peer. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     void aWipedNodeTakesTheOldOnesPlaceInEveryGroup() {
@@ -105,11 +105,11 @@ class ReplicaRecoveryIT {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aNodeIsWipedAgainWhileItIsFilled() {
+    void aNodeIsWipedAgainDuringItsCatchUp() {
         create("S", 3);
         write("S", 20);
         wipe("c");
-        // Where nobody looks meanwhile, it is filled already: then that copy is what the next disk loses.
+        // The replica may be rebuilt between two polls; the next wipe then loses the rebuilt copy.
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
             Replicas shown = stream("S").replicas();
             return !shown.recovery().isEmpty() || shown.revision() > soundRevision;
@@ -142,7 +142,9 @@ class ReplicaRecoveryIT {
         assertHealedAndCounting("c");
     }
 
-    /** Two damaged logs of three have no recovery path: the stream is never formed anew, and what is left is kept. */
+    /**
+     * Two damaged logs out of three can't be recovered: the stream is never recreated, and the remaining data is kept.
+     */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     void twoDamagedCopiesOfThreeStayDown() {
@@ -171,10 +173,10 @@ class ReplicaRecoveryIT {
         await().atMost(TIMEOUT).until(() -> leaderOf("T").isPresent());
     }
 
-    /** The story of the one-replica stream whose node gets a new disk, and acks from sequence 1 again. */
+    /** The node of a one-replica stream gets a new disk; the stream must not ack from sequence 1 again. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void theOnlyCopyOfAStreamIsNotFormedAnewOnAnEmptyDisk() {
+    void theOnlyReplicaOfAStreamIsNotRecreatedOnAnEmptyDisk() {
         create("S", 1);
         create("T", 3);
         write("S", 10);
@@ -187,7 +189,7 @@ class ReplicaRecoveryIT {
                 .orElseThrow();
         wipe(owner);
 
-        // The cluster waits for the lost disk, until somebody says that it is gone.
+        // The cluster waits for the lost disk until an operator declares it gone.
         await().during(Duration.ofSeconds(3))
                 .atMost(TIMEOUT)
                 .until(() -> other.meta().image().nodes().values().stream()
@@ -202,7 +204,7 @@ class ReplicaRecoveryIT {
         assertThat(stream("S").replicas().hasLostMajority()).isTrue();
     }
 
-    /** After which any other node may die. */
+    /** Asserts that the replica is repaired and counts for the quorum, so that any other node may die. */
     private void assertHealedAndCounting(String healed) {
         awaitHealed(healed);
         write("S", 1);
@@ -217,7 +219,7 @@ class ReplicaRecoveryIT {
         awaitCopies("S");
     }
 
-    /** Until each node's copy has all that was written. */
+    /** Waits until every replica has all writes. */
     private void awaitCopies(String stream) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.values())
@@ -247,7 +249,7 @@ class ReplicaRecoveryIT {
         });
     }
 
-    /** Damage shows only in a log that has what it was counted for. */
+    /** Waits for the replica to have all acknowledged writes first, because damage is detected only in such a log. */
     private void restart(String name, Runnable damage) {
         int acknowledged = written;
         await().atMost(TIMEOUT)
@@ -276,7 +278,7 @@ class ReplicaRecoveryIT {
         await().atMost(TIMEOUT).until(() -> leaderOf(name).isPresent());
     }
 
-    /** Writes the next numbers, each once the last is acknowledged. */
+    /** Writes the next numbers, each after the previous one is acknowledged. */
     private void write(String stream, int times) {
         for (int i = 0; i < times; i++) {
             int next = written + 1;
@@ -298,7 +300,7 @@ class ReplicaRecoveryIT {
         }
     }
 
-    /** What the node's copy holds; empty where it has none that runs. */
+    /** The counter of the node's replica; empty if it has no running replica. */
     private static Optional<Integer> number(MetaNode node, String stream) {
         return group(node, stream).map(group -> {
             try (var view = group.localView()) {
@@ -323,7 +325,7 @@ class ReplicaRecoveryIT {
     }
 
     /** The node's member, once its image shows the stream and its reconciler has followed. */
-    @SuppressWarnings("unchecked") // All groups of these nodes are of one kind.
+    @SuppressWarnings("unchecked") // All groups of these nodes have the same types.
     private static Optional<Group<MetaCommand, MetaReply>> group(MetaNode node, String stream) {
         return node.meta().image().stream("$G", stream)
                 .flatMap(shown -> node.host().find(shown.group()))
@@ -334,7 +336,7 @@ class ReplicaRecoveryIT {
         return stream(stream).group();
     }
 
-    /** As the first node has it, which may know it later than another. */
+    /** The assignment in the first node's image, which may lag the other nodes'. */
     private StreamAssignment stream(String name) {
         return await().atMost(TIMEOUT)
                 .until(() -> nodes.values().iterator().next().meta().image().stream("$G", name), Optional::isPresent)

@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** A queue group whose members leave gently, each after its successor has come, and which counts each message that it gets. */
+/**
+ * A queue group under a rolling deployment: each member drains after its successor has subscribed. Counts every message
+ * received.
+ */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 final class RollingWorkers implements AutoCloseable {
     private static final int MEMBERS = 3;
@@ -40,7 +43,7 @@ final class RollingWorkers implements AutoCloseable {
         members.addLast(connection);
     }
 
-    /** Until clients of every node reach a member. */
+    /** Waits until clients of every node reach a member. */
     private void awaitKnown() throws InterruptedException {
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = cluster.connect(node)) {
@@ -62,7 +65,7 @@ final class RollingWorkers implements AutoCloseable {
         members.removeFirst().drain(TestCluster.TIMEOUT).get();
     }
 
-    /** What is wrong with messages 0 to below {@code count}; waits for those that are on their way. */
+    /** The problems with messages 0 to {@code count} (exclusive). Waits for messages still in flight. */
     List<String> check(int count) {
         try {
             cluster.until("all messages are there", () -> taken.size() > count);

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More streams than a node is given Raft groups, as clients see them. */
+/** Tests, through clients, a cluster with more streams than Raft groups per node, so that streams share groups. */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
 class SharedGroupsIT {
     private static final int STREAMS = 24;
     private static final int MESSAGES = 5;
-    /** Shares its group with others. */
+    /** This stream shares its group with others. */
     private static final int LAST = STREAMS - 1;
 
     @TempDir

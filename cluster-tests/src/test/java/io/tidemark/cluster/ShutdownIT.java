@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the distribution's process ends when it is told to. */
+/** Shutdown of the distribution's server process. */
 final class ShutdownIT {
     private static final Path LAUNCHER = Path.of("../deploy/target/tidemark/bin/tidemark");
 
@@ -49,7 +49,7 @@ final class ShutdownIT {
     }
 
     @Test
-    void endsAlthoughItsDirectoryIsGone() throws Exception {
+    void exitsEvenIfItsDirectoryIsGone() throws Exception {
         Files.move(data, directory.resolve("moved away"));
 
         server.destroy();

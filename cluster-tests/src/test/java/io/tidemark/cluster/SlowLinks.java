@@ -3,7 +3,7 @@ package io.tidemark.cluster;
 import java.io.IOException;
 import java.util.List;
 
-/** Lets 100 Mbit/s through to each node's ports for other nodes. Only for a network namespace of the test's own. */
+/** Limits traffic to each node's inter-node ports to 100 Mbit/s. Use only in the test's own network namespace. */
 final class SlowLinks {
     private SlowLinks() {}
 

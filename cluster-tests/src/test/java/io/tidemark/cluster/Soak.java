@@ -11,8 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Real clients on three nodes for as long as one likes: queue groups are deployed anew, nodes restart in turn, and some clients
- * don't read what they asked for. Every message is accounted for. See {@code cluster-tests/soak}.
+ * A soak test with real clients on three nodes: queue groups are redeployed, nodes restart in turn, and some clients
+ * don't read what they requested. Every message is accounted for. See {@code cluster-tests/soak}.
  */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 final class Soak {
@@ -20,7 +20,7 @@ final class Soak {
 
     private Soak() {}
 
-    /** The first argument is how many minutes it takes, the second a directory for the nodes' data. */
+    /** Arguments: the duration in minutes, and a directory for the nodes' data. */
     public static void main(String[] arguments) throws Exception {
         long endAtNanos = System.nanoTime()
                 + Duration.ofMinutes(Long.parseLong(arguments[0])).toNanos();
@@ -28,7 +28,7 @@ final class Soak {
         List<String> problems = new ArrayList<>();
         int rounds = 0;
         try (TestCluster cluster = TestCluster.three(directory);
-                Burdens burdens = new Burdens(cluster);
+                SlowConsumers burdens = new SlowConsumers(cluster);
                 StoredOrders orders = new StoredOrders(cluster)) {
             if (Boolean.getBoolean("soak.ownNetwork")) {
                 SlowLinks.between(cluster.nodes());
@@ -52,7 +52,10 @@ final class Soak {
         }
     }
 
-    /** Publishes from each node while the members of a queue group replace each other: each message reaches exactly one. */
+    /**
+     * Publishes from each node while the members of a queue group are replaced; each message must reach exactly one
+     * member.
+     */
     private static List<String> deploy(TestCluster cluster, int round) throws Exception {
         String subject = "deploy." + round;
         ExecutorService publishers =
@@ -95,7 +98,7 @@ final class Soak {
         return null;
     }
 
-    /** As an orchestrator does it. */
+    /** Restarts the node as an orchestrator would. */
     private static void restart(TestCluster cluster, TestNode node) {
         node.signal("TERM");
         cluster.until(node.name() + " has ended", () -> !node.isAlive());

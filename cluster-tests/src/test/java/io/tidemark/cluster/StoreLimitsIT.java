@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes with {@code max_memory_store} and {@code max_file_store} of 1 MB. What is expected is what nats-server 2.15.1 answered
- * to the same requests.
+ * Nodes with {@code max_memory_store} and {@code max_file_store} of 1 MB. The expected responses are those of
+ * nats-server 2.15.1 to the same requests.
  */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 @Tag("slow")
@@ -34,7 +34,7 @@ class StoreLimitsIT {
     private Path directory;
 
     @Test
-    void aNodeReservesAndStoresNoMoreThanItMay() throws Exception {
+    void aNodeReservesAndStoresWithinItsLimits() throws Exception {
         try (TestCluster cluster = TestCluster.single(directory, LIMITS);
                 Connection connection = cluster.connect(cluster.node("n1"))) {
             assertThat(create(connection, "F1", "file", 1, 2_000_000)).isEqualTo(NO_FILE_STORE);
@@ -63,7 +63,7 @@ class StoreLimitsIT {
     }
 
     @Test
-    void aClusterPlacesAndStoresNoMoreThanItsNodesMay() throws Exception {
+    void aClusterPlacesAndStoresWithinItsNodesLimits() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory, LIMITS)) {
             cluster.startAll();
             cluster.awaitReady();
@@ -82,7 +82,7 @@ class StoreLimitsIT {
         }
     }
 
-    /** The eleventh goes beyond the limit, and is the last. */
+    /** The eleventh message exceeds the limit, and is the last one accepted. */
     private static void assertStoresElevenLargeOnes(Connection connection, String stream) throws Exception {
         for (int i = 1; i <= 11; i++) {
             assertThat(publish(connection, stream, LARGE)).as("message %d", i).isEqualTo(ACCEPTED);
@@ -110,7 +110,7 @@ class StoreLimitsIT {
         return publish(connection, subject, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The error of the answer; nothing where there is none. */
+    /** The response's error, or {@code ACCEPTED} if there is none. */
     private static String publish(Connection connection, String subject, byte[] body) throws Exception {
         Message answer = Objects.requireNonNull(connection.request(subject, body, Duration.ofSeconds(10)), subject);
         JsonNode error = JSON.readTree(answer.getData()).path("error");

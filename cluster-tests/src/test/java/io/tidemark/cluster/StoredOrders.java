@@ -21,7 +21,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A stream of three replicas whose messages are published until they are acked, and worked off, whatever happens to the nodes. */
+/**
+ * A workload on a stream of three replicas: messages are published until acked, and consumed, whatever happens to the
+ * nodes.
+ */
 @SuppressWarnings("try") // A connection's close may be interrupted.
 final class StoredOrders implements AutoCloseable {
     private static final String STREAM = "ORDERS";
@@ -53,7 +56,7 @@ final class StoredOrders implements AutoCloseable {
         }
     }
 
-    /** Publishes and works through all nodes while {@code trouble} runs. Returns what is wrong after it. */
+    /** Publishes and consumes through all nodes while {@code trouble} runs. Returns the problems found afterwards. */
     List<String> during(Runnable trouble) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
         Set<String> acked = ConcurrentHashMap.newKeySet();
@@ -102,7 +105,7 @@ final class StoredOrders implements AutoCloseable {
         };
     }
 
-    /** Again until it is acked: its id keeps it from being stored twice. */
+    /** Retries until the message is acked; its id prevents duplicates. */
     private boolean publish(Connection connection, String order, AtomicBoolean isOver) {
         PublishOptions once = PublishOptions.builder().messageId(order).build();
         while (!isOver.get() && !threads.isShutdown()) {
@@ -134,7 +137,7 @@ final class StoredOrders implements AutoCloseable {
         };
     }
 
-    /** Nothing where the node is away. */
+    /** Empty if the node is unavailable. */
     private static List<Message> fetch(JetStreamSubscription subscription) {
         try {
             return subscription.fetch(100, PULL);

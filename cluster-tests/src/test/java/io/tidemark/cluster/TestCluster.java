@@ -28,12 +28,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Nodes of one cluster as processes; closed, they are killed. One thread. */
+/** A cluster whose nodes run as processes; closing it kills them. Used by one thread. */
 final class TestCluster implements AutoCloseable {
     /** Generous: the machine may be slow and shared. Conditions are awaited, so a fast machine doesn't wait for it. */
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    /** The code of the API's errors that say "ask again". */
+    /** The code of temporary API errors, which may be retried. */
     private static final int NOT_NOW = 503;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -43,12 +43,12 @@ final class TestCluster implements AutoCloseable {
 
     private TestCluster() {}
 
-    /** A node on its own, started and ready. */
+    /** A standalone node, started and ready. */
     static TestCluster single(Path directory) {
         return single(directory, "");
     }
 
-    /** @param store further settings of the store */
+    /** @param store further settings of the {@code jetstream} block */
     static TestCluster single(Path directory, String store) {
         TestCluster cluster = new TestCluster();
         cluster.nodes.add(new TestNode("n1", directory.resolve("n1"), ports(1).get(0), List.of(), store));
@@ -61,7 +61,7 @@ final class TestCluster implements AutoCloseable {
         return of(size, directory, "");
     }
 
-    /** @param store further settings of the store */
+    /** @param store further settings of the {@code jetstream} block */
     static TestCluster of(int size, Path directory, String store) {
         TestCluster cluster = new TestCluster();
         List<TestNode.Ports> ports = ports(size);
@@ -92,7 +92,7 @@ final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The first of the others. */
+    /** The first node other than the named one. */
     TestNode otherThan(String name) {
         return nodes.stream()
                 .filter(node -> !node.name().equals(name) && node.isAlive())
@@ -104,7 +104,7 @@ final class TestCluster implements AutoCloseable {
         nodes.forEach(TestNode::start);
     }
 
-    /** Nobody else would end nodes that were started and never became ready. */
+    /** Kills the nodes if they don't become ready, because the caller never gets a cluster to close. */
     private void startUntilReady() {
         try {
             startAll();
@@ -115,7 +115,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Until every running node is healthy. */
+    /** Waits until every running node is healthy. */
     void awaitReady() {
         for (TestNode node : nodes) {
             if (node.isAlive()) {
@@ -124,7 +124,10 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Until it is healthy and the other running nodes have found it: only then it is chosen for streams. */
+    /**
+     * Waits until the node is healthy and the other running nodes have discovered it; only then are streams placed on
+     * it.
+     */
     void awaitHealthy(TestNode node) {
         until(node.name() + " is healthy", () -> isHealthy(node));
         until(
@@ -150,7 +153,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** A page of the node's monitoring. */
+    /** The response of one of the node's monitoring endpoints. */
     JsonNode monitor(TestNode node, String path) {
         try {
             return JSON.readTree(http.send(request(node, path), HttpResponse.BodyHandlers.ofString())
@@ -162,7 +165,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** A client of this node alone. */
+    /** A client that connects only to this node. */
     Connection connect(TestNode node) {
         return connect(node.url());
     }
@@ -184,18 +187,18 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** For publishes, which can't be repeated: as patient as whoever waits for them. */
+    /** A context for publishes, which can't be retried, so its request timeout is the test's full timeout. */
     static JetStream jetStream(Connection connection) throws IOException {
         return connection.jetStream(
                 JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
     }
 
-    /** Something that a client may ask for again. */
+    /** A request that is safe to retry. */
     interface Request<T> {
         T send() throws IOException, JetStreamApiException;
     }
 
-    /** The request's answer; it is sent again where there was none for want of a leader, as after any election. */
+    /** Returns the request's response. Retries while there is none for lack of a leader, as during an election. */
     <T> T answer(String what, Request<T> request) {
         List<T> answers = new ArrayList<>();
         until(what, () -> {
@@ -243,8 +246,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits for the condition; a failure says what the nodes said last. A node that doesn't answer in time hasn't made it
-     * come true.
+     * Waits for the condition; a failure includes the tails of the nodes' logs. If a node doesn't answer in time, the
+     * condition counts as false.
      */
     void until(String what, Supplier<Boolean> condition) {
         try {
@@ -256,7 +259,7 @@ final class TestCluster implements AutoCloseable {
                     .until(condition::get);
         } catch (ConditionTimeoutException late) {
             StringBuilder words = new StringBuilder(what + " didn't come true within " + TIMEOUT);
-            nodes.forEach(node -> words.append('\n').append(node.lastWords()));
+            nodes.forEach(node -> words.append('\n').append(node.logTail()));
             throw new AssertionError(words.toString(), late);
         }
     }
@@ -273,7 +276,7 @@ final class TestCluster implements AutoCloseable {
                 .build();
     }
 
-    /** Free ports; they are held open together while they are drawn, so that none comes twice. */
+    /** Finds free ports. All are held open until the last is found, so that none is chosen twice. */
     private static List<TestNode.Ports> ports(int nodes) {
         List<ServerSocket> held = new ArrayList<>();
         try {

@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node as a process of the distribution, on fixed loopback ports and a directory of its own. One thread. */
+/**
+ * One node as a process of the distribution, on fixed loopback ports and with its own directory. Used by one thread.
+ */
 final class TestNode implements AutoCloseable {
     private static final Path LAUNCHER = launcher();
 
@@ -25,15 +27,15 @@ final class TestNode implements AutoCloseable {
     private final String store;
     private @Nullable Process process;
 
-    /** Where a node listens. */
+    /** The ports on which a node listens. */
     record Ports(int client, int monitor, int cluster, int raft) {}
 
-    /** {@code routes} empty makes a node on its own. */
+    /** Empty {@code routes} make a standalone node. */
     TestNode(String name, Path directory, Ports ports, List<String> routes) {
         this(name, directory, ports, routes, "");
     }
 
-    /** @param store further settings of the store */
+    /** @param store further settings of the {@code jetstream} block */
     TestNode(String name, Path directory, Ports ports, List<String> routes, String store) {
         this.store = store;
         this.name = name;
@@ -80,7 +82,7 @@ final class TestNode implements AutoCloseable {
         return running != null && running.isAlive();
     }
 
-    /** kill -9, and waits until it is gone. */
+    /** Sends SIGKILL and waits until the process has exited. */
     void kill() {
         Process running = process;
         if (running != null) {
@@ -89,13 +91,13 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    /** Ends it cleanly, so that its store is flushed, and waits until it is gone. */
+    /** Shuts down gracefully, so that the store is flushed, and waits until the process has exited. */
     void stop() {
         signal("TERM");
         awaitEnd(Objects.requireNonNull(process));
     }
 
-    /** The log of its member of the meta group. */
+    /** The Raft log of this node's meta group member. */
     Path metaLog() throws IOException {
         Properties identity = new Properties();
         identity.load(new StringReader(Files.readString(directory.resolve("jetstream/node-identity"))));
@@ -123,7 +125,7 @@ final class TestNode implements AutoCloseable {
         return directory.resolve("node.log");
     }
 
-    /** Whether a line of its log has this text. */
+    /** Whether a line of the server log contains this text. */
     boolean hasLogged(String text) {
         try {
             return Files.exists(log()) && text(log()).contains(text);
@@ -132,7 +134,7 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    /** The logs of the streams' groups that it has. */
+    /** The Raft logs of the stream groups on this node. */
     List<Path> streamLogs() {
         Path store = directory.resolve("jetstream");
         try (Stream<Path> children = Files.list(store.resolve("raft/groups"))) {
@@ -146,8 +148,8 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    /** The end of its log, for a failure's message. */
-    String lastWords() {
+    /** The tail of the server log, for failure messages. */
+    String logTail() {
         try {
             List<String> lines = Files.exists(log()) ? text(log()).lines().toList() : List.of();
             return name + ":\n  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
@@ -156,7 +158,7 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    /** What a process has written so far; its last character may be there by half. */
+    /** A process's output so far; the last character may be incomplete. */
     static String text(Path log) throws IOException {
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
     }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tree as text. */
+/** Checks the repository's layout, sources and documentation as plain text. */
 class TidyTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Set<String> TOP_LEVEL = Set.of(
@@ -34,11 +35,12 @@ class TidyTest {
     private static final Pattern LEFTOVER = Pattern.compile("\\b(FIXME|TODO|XXX)\\b");
     private static final Pattern DEAD_CODE = Pattern.compile("^\\s*//.*[;{]\\s*$");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern MODULE_ROW = Pattern.compile("(?m)^\\| ([a-z-]+) \\| [A-Z]");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
 
     @Test
-    void theTopLevelIsAsAgreed() throws IOException {
+    void theTopLevelHasOnlyTheExpectedEntries() throws IOException {
         try (Stream<Path> entries = Files.list(ROOT)) {
             Set<String> visible = entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> !name.startsWith(".") && !name.equals("target") && !name.startsWith("tidemark-"))
@@ -49,7 +51,7 @@ class TidyTest {
     }
 
     @Test
-    void nothingWasLeftForLater() throws IOException {
+    void sourcesHaveNoLeftoverMarkersOrDeadCode() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path source : sources(".java")) {
             if (source.endsWith("TidyTest.java")) {
@@ -93,7 +95,11 @@ class TidyTest {
         for (Path page : sources(".md")) {
             for (String link : all(LINK, Files.readString(page))) {
                 String target = link.replaceFirst("#.*$", "");
-                if (!link.contains("://") && !target.isEmpty() && !Files.exists(page.resolveSibling(target))) {
+                Path file = target.isEmpty() ? page : page.resolveSibling(target);
+                boolean resolves = link.contains("://")
+                        || Files.exists(file)
+                                && (!link.contains("#") || anchors(file).contains(link.replaceFirst(".*#", "")));
+                if (!resolves) {
                     broken.add(ROOT.relativize(page) + " -> " + link);
                 }
             }
@@ -103,12 +109,21 @@ class TidyTest {
     }
 
     @Test
-    void theReadmeLeadsToEveryPage() throws IOException {
+    void theReadmeLinksToEveryPage() throws IOException {
         String readme = Files.readString(ROOT.resolve("README.md"));
         try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
             assertThat(pages.map(page -> "(" + ROOT.relativize(page) + ")"))
                     .allSatisfy(link -> assertThat(readme).contains(link));
         }
+    }
+
+    /** The anchors of a page's headings, as GitHub derives them. */
+    private static List<String> anchors(Path page) throws IOException {
+        return all(HEADING, Files.readString(page)).stream()
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
     }
 
     private static List<Path> sources(String ending) throws IOException {

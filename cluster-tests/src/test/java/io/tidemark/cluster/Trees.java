@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What tests do to nodes' disks. */
+/** File operations with which tests copy, delete and damage nodes' data. */
 public final class Trees {
     private Trees() {}
 
@@ -25,7 +25,7 @@ public final class Trees {
     }
 
     /**
-     * Flips a bit in the middle of the log's largest segment: valid entries behind it say that what is lost was
+     * Flips a bit in the middle of the log's largest segment. The valid entries after it show that the lost entry was
      * committed.
      *
      * @param log a group's directory of segments
@@ -41,7 +41,7 @@ public final class Trees {
         }
     }
 
-    /** Cuts off the second half of what is written in each file of the directory whose name matches. */
+    /** Truncates each matching file in the directory to half of its written content. */
     static void shorten(Path directory, String glob) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
             for (Path file : files) {
@@ -59,7 +59,7 @@ public final class Trees {
         }
     }
 
-    /** Without the zeros that are allocated ahead. */
+    /** The written length, without the preallocated zeros. */
     private static int written(byte[] bytes) {
         int length = bytes.length;
         while (length > 0 && bytes[length - 1] == 0) {

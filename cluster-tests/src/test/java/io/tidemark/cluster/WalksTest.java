@@ -14,12 +14,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The pages name classes that exist, and the walks of the architecture lead from one class to the next. */
+/**
+ * Checks that the classes named in the documentation exist, and that each step of the architecture's walkthroughs names
+ * a class.
+ */
 class WalksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern CLASS = Pattern.compile("(?<=`)[A-Z][a-zA-Z]*[a-z]{2}[a-zA-Z]*(?=`)");
 
-    /** The simulation's invariants are names in its sources. */
+    /** The simulation's invariants aren't classes; their names are string literals in its sources. */
     private static final Pattern INVARIANT = Pattern.compile("\"([A-Z][A-Za-z]+)[\":]");
 
     @Test

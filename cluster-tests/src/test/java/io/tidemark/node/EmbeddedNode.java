@@ -41,12 +41,12 @@ public final class EmbeddedNode {
         return store().orElseThrow().needsRestart();
     }
 
-    /** Hands leadership over, then closes. */
+    /** Transfers leadership, then closes. */
     public void close() {
         node.close();
     }
 
-    /** Closes without handing anything over. */
+    /** Closes without transferring leadership. */
     public void abandon() {
         node.abandon("stopped by a test", () -> {});
     }

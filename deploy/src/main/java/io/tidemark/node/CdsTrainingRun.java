@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Uses a node once, as a client would: streams, messages, a consumer. Run when the distribution is built, so
- * that the class archive holds what a start and a first use need.
+ * Exercises a node once as a client would: creates streams, publishes and consumes. Runs when the distribution is
+ * built, so that the CDS archive contains the classes needed for startup and first use.
  */
 final class CdsTrainingRun {
-    /** Long, because a build has to succeed on a machine that does much else. */
+    /** Generous, because the build must succeed on a heavily loaded machine. */
     private static final int TIMEOUT_MILLIS = 300_000;
 
     private final Socket socket;
@@ -27,7 +27,7 @@ final class CdsTrainingRun {
         in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    /** Throws {@link IOException} where the node doesn't do what it should. */
+    /** Throws {@link IOException} if the node doesn't respond as expected. */
     static void of(Node node, int replicas) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort())) {
             new CdsTrainingRun(socket).play(replicas);
@@ -39,7 +39,7 @@ final class CdsTrainingRun {
         expect("PONG");
         send("SUB _R.> 1\r\n");
         ask("$JS.API.INFO", "", "account_info_response");
-        // A second stream is placed by other code than the first.
+        // A second stream is placed by a different code path than the first.
         for (String name : List.of("S", "R")) {
             ask(
                     "$JS.API.STREAM.CREATE." + name,
@@ -61,7 +61,10 @@ final class CdsTrainingRun {
         expect("stream_delete_response");
     }
 
-    /** Asks until the answer is no error: a cluster has to form, and a busy machine may lose its leaders for a while. */
+    /**
+     * Retries until the response is not an error: the cluster must form first, and may briefly lose its leaders on a
+     * busy machine.
+     */
     private void ask(String subject, String body, String response) throws IOException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         while (true) {

@@ -14,34 +14,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What signals do to a running node: end it, end it gently, open its log again, read its configuration again. A node whose
- * store is of no use any more, or whose memory has run out, ends by itself, to be started again.
+ * Handles signals for a running node: shutdown, lame duck mode, reopening the log file and reloading the configuration.
+ * Also closes the node for an in-process restart if its store becomes unusable or memory runs out.
  */
 final class Lifecycle {
-    /** Instead of an exit status: the process goes on, with a new start of the node. */
+    /** Returned instead of an exit status: the process keeps running and restarts the node. */
     static final int START_AGAIN = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
     private final Node node;
-    private final AtomicBoolean endWanted;
+    private final AtomicBoolean shutdownRequested;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Integer> exitStatus = new CompletableFuture<>();
-    private final AtomicBoolean ending = new AtomicBoolean();
+    private final AtomicBoolean requestShutdown = new AtomicBoolean();
     private final AtomicBoolean lameDuck = new AtomicBoolean();
 
-    /** @param endWanted whether the process was told to end; the same one for all nodes that it starts in turn */
-    Lifecycle(Node node, AtomicBoolean endWanted) {
+    /** @param shutdownRequested whether shutdown was requested; shared by all nodes that the process starts in turn */
+    Lifecycle(Node node, AtomicBoolean shutdownRequested) {
         this.node = node;
-        this.endWanted = endWanted;
+        this.shutdownRequested = shutdownRequested;
     }
 
-    /** Before the node starts: who reads in its log that it is ready may send a signal at once. */
+    /** Call before the node starts: a script may send a signal as soon as the log says that the server is ready. */
     void install() {
-        Signals.on("INT", () -> ending("interrupt", this::end));
+        Signals.on("INT", () -> requestShutdown("interrupt", this::shutDown));
         Signals.on("TERM", () -> {
             if (!Signals.isHandling("USR2") && !lameDuck.get()) {
-                ending("terminated", this::end);
+                requestShutdown("terminated", this::shutDown);
             }
         });
         Signals.on("USR1", () -> trapped("user defined signal 1", this::reopenLog));
@@ -52,46 +52,49 @@ final class Lifecycle {
         } else {
             Signals.on("USR2", () -> {
                 if (lameDuck.compareAndSet(false, true)) {
-                    ending("user defined signal 2", this::lameDuck);
+                    requestShutdown("user defined signal 2", this::lameDuck);
                 }
             });
         }
-        if (endWanted.get()) { // The signal came too late for the node before.
-            ending(this::end);
+        if (shutdownRequested.get()) { // The signal arrived too late for the previous node to handle.
+            requestShutdown(this::shutDown);
         }
     }
 
-    /** Does what signals asked for meanwhile, and waits for the end: the process' exit status, or {@link #START_AGAIN}. */
+    /**
+     * Handles the signals received during startup, then waits until the node stops. Returns the exit status of the
+     * process, or {@link #START_AGAIN}.
+     */
     int awaitEnd(MemoryWatch memory) {
         started.complete(null);
         Backend backend = node.backend();
         if (backend != null) {
             backend.store()
                     .ifPresent(store ->
-                            store.needsRestart().thenAccept(reason -> run("restart", () -> endToStartAgain(reason))));
+                            store.needsRestart().thenAccept(reason -> run("restart", () -> restart(reason))));
         }
         memory.await(exitStatus).ifPresent(lack -> abandon(memory, lack));
         return exitStatus.join();
     }
 
-    /** Runs {@code work} beside the node, and then ends with the exit status that it returns. */
+    /** Runs {@code work} on its own thread, then shuts down with the exit status that {@code work} returns. */
     void endAfter(IntSupplier work) {
         run("work", () -> {
             int status = 1;
             try {
                 status = work.getAsInt();
             } finally {
-                end(status);
+                shutDown(status);
             }
         });
     }
 
-    private void ending(String name, Runnable action) {
+    private void requestShutdown(String name, Runnable action) {
         trapped(name);
-        ending(action);
+        requestShutdown(action);
     }
 
-    private void ending(Runnable action) {
+    private void requestShutdown(Runnable action) {
         node.cancelStart();
         onceStarted(action);
     }
@@ -116,13 +119,13 @@ final class Lifecycle {
         DaemonThreads.named(name).newThread(action).start();
     }
 
-    private void end() {
-        end(0);
+    private void shutDown() {
+        shutDown(0);
     }
 
-    private void end(int status) {
-        endWanted.set(true);
-        if (!ending.compareAndSet(false, true)) {
+    private void shutDown(int status) {
+        shutdownRequested.set(true);
+        if (!requestShutdown.compareAndSet(false, true)) {
             return;
         }
         LOG.info("Initiating Shutdown...");
@@ -136,9 +139,9 @@ final class Lifecycle {
         }
     }
 
-    /** What was acknowledged and isn't in the store is in the Raft logs, as after a crash. */
-    private void endToStartAgain(String reason) {
-        if (!ending.compareAndSet(false, true)) {
+    /** Acknowledged data that hasn't reached the store is recovered from the Raft logs, as after a crash. */
+    private void restart(String reason) {
+        if (!requestShutdown.compareAndSet(false, true)) {
             return;
         }
         LOG.error("{}: this node starts again", reason);
@@ -147,26 +150,26 @@ final class Lifecycle {
         } catch (RuntimeException failed) {
             LOG.warn("The store couldn't be closed cleanly: {}", failed.toString());
         }
-        exitStatus.complete(endWanted.get() ? 0 : START_AGAIN);
+        exitStatus.complete(shutdownRequested.get() ? 0 : START_AGAIN);
     }
 
     private void abandon(MemoryWatch memory, String lack) {
-        if (!ending.compareAndSet(false, true)) {
+        if (!requestShutdown.compareAndSet(false, true)) {
             memory.awaitClosing(exitStatus);
             return;
         }
-        memory.clear(node::abandon, lack, this::isEndWanted);
-        exitStatus.complete(isEndWanted() ? 0 : START_AGAIN);
+        memory.recover(node::abandon, lack, this::isShutdownRequested);
+        exitStatus.complete(isShutdownRequested() ? 0 : START_AGAIN);
     }
 
-    private boolean isEndWanted() {
-        return endWanted.get() || lameDuck.get();
+    private boolean isShutdownRequested() {
+        return shutdownRequested.get() || lameDuck.get();
     }
 
     private void lameDuck() {
         LOG.info("Entering lame duck mode, stop accepting new clients");
         node.lameDuck();
-        end();
+        shutDown();
     }
 
     private void reopenLog() {

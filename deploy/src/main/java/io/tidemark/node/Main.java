@@ -14,9 +14,12 @@ import java.io.PrintStream;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 
-/** The program: {@code nats-server} to scripts, {@code tidemark} with the store on. */
+/**
+ * The entry point. Invoked as {@code nats-server}, it has that server's defaults; as {@code tidemark}, it has JetStream
+ * enabled.
+ */
 public final class Main {
-    /** The name that the launcher was called by. */
+    /** The name under which the launcher was invoked. */
     static final String PROGRAM = System.getProperty("tidemark.program", "nats-server");
 
     private static final NodeConfig.Defaults DEFAULTS =
@@ -26,7 +29,7 @@ public final class Main {
 
     private Main() {}
 
-    /** What the command line, the file and the environment say now. */
+    /** Reads the current configuration from the command line, the configuration file and the environment. */
     public static NodeConfig read(CommandLine commandLine) {
         return NodeConfig.read(commandLine, System.getenv(), DEFAULTS);
     }
@@ -83,12 +86,12 @@ public final class Main {
         return runNodes(config, commandLine);
     }
 
-    /** One after the other, until one ends for good. Returns the exit status. */
+    /** Runs a node, and a new one after each in-process restart, until the final shutdown. Returns the exit status. */
     private static int runNodes(NodeConfig config, CommandLine commandLine) {
         MemoryWatch memory = new MemoryWatch(Runtime.getRuntime()::halt);
         FatalErrors.install(memory);
         NodeConfig current = config;
-        AtomicBoolean endWanted = new AtomicBoolean();
+        AtomicBoolean shutdownRequested = new AtomicBoolean();
         while (true) {
             Node node;
             try {
@@ -97,7 +100,7 @@ public final class Main {
                 LogManager.getLogger(Main.class).fatal(refused.getMessage());
                 return 1;
             }
-            int status = run(node, new Lifecycle(node, endWanted), memory);
+            int status = run(node, new Lifecycle(node, shutdownRequested), memory);
             if (status != Lifecycle.START_AGAIN) {
                 return status;
             }
@@ -115,7 +118,7 @@ public final class Main {
             node.close();
             return 1;
         } catch (RuntimeException failed) {
-            // Threads that were started would keep a process alive which serves nobody.
+            // Exit, or threads that have already started would keep a useless process alive.
             LogManager.getLogger(Main.class).fatal("Can't start", failed);
             return 1;
         }

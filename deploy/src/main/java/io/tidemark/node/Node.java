@@ -46,19 +46,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node: the gateway, and behind it, where the configuration asks for them, the links to other nodes and the store. The
- * modules are wired here and in {@link Backend}, by plain constructors in start order; closing goes the other way.
+ * One server: the client gateway plus, if configured, the routes to other nodes and the store. The modules are wired
+ * here and in {@link Backend} by plain constructors, in start order, and are closed in reverse order.
  */
 final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** A busy machine takes a second or two for its first links; a node that is cut off never answers. */
+    /** The first routes take a second or two to connect on a busy machine; an unreachable node never answers. */
     private static final Duration NEIGHBOURS_TIMEOUT = Duration.ofSeconds(3);
 
     /** Longer than an election takes on a busy machine. */
     private static final Duration STREAMS_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A start that takes longer is shown by {@code /varz} while it lasts. */
+    /** If startup takes longer than this, {@code /varz} responds without waiting for it to finish. */
     static final Duration USUAL_START = Duration.ofSeconds(5);
 
     private static final int MAX_PORT = 65_535;
@@ -78,8 +78,8 @@ final class Node implements AutoCloseable {
     private volatile Instant loadedAt = Instant.now();
     private final Supplier<NodeConfig> reader;
     private final NodeFacts facts;
-    private final MonitoringExecutor pageThreads = new MonitoringExecutor();
-    private final SystemAccount system = new SystemAccount(pageThreads);
+    private final MonitoringExecutor monitoringExecutor = new MonitoringExecutor();
+    private final SystemAccount system = new SystemAccount(monitoringExecutor);
     private final Gateway gateway;
     private final @Nullable Backend backend;
     private final Readiness readiness = new Readiness();
@@ -89,7 +89,7 @@ final class Node implements AutoCloseable {
     private int webSocketPort;
     private String leafNodeListener = "";
 
-    /** {@code reader} reads the configuration again, for a reload. */
+    /** {@code reader} rereads the configuration on reload. */
     Node(NodeConfig config, Supplier<NodeConfig> reader) {
         this(config, reader, RatisHost::open);
     }
@@ -105,7 +105,7 @@ final class Node implements AutoCloseable {
                 : null;
     }
 
-    /** Throws {@link ConfigException} where a certificate can't be used. */
+    /** Throws {@link ConfigException} if a certificate can't be used. */
     private GatewayConfig gatewaySettings() {
         try {
             return GatewaySettings.of(config, facts, access);
@@ -120,7 +120,7 @@ final class Node implements AutoCloseable {
         greet();
         checkPorts();
         AccountTraffic use = new AccountTraffic(gateway.sessions());
-        MonitoringEndpoints pages = new MonitoringEndpoints(
+        MonitoringEndpoints endpoints = new MonitoringEndpoints(
                 this::config, () -> loadedAt, facts, gateway, access, use, this::backend, () -> monitoring);
         CompletableFuture<Boolean> opened = new CompletableFuture<Boolean>()
                 .completeOnTimeout(false, USUAL_START.toMillis(), TimeUnit.MILLISECONDS);
@@ -129,12 +129,12 @@ final class Node implements AutoCloseable {
             monitoring = new Monitoring(
                     monitor,
                     config.monitorBasePath(),
-                    pageThreads,
+                    monitoringExecutor,
                     config.encryption().monitor()
                             ? GatewaySettings.tls(config.encryption().tls())
                             : null,
                     access.monitoring(config));
-            pages.register(monitoring, opened);
+            endpoints.register(monitoring, opened);
             monitoring.start();
         }
         if (config.jetStream().enabled()) {
@@ -145,7 +145,7 @@ final class Node implements AutoCloseable {
         if (backend != null) {
             backend.start();
         }
-        system.start(this::config, facts, gateway, use, pages, this::reload);
+        system.start(this::config, facts, gateway, use, endpoints, this::reload);
         if (backend != null) {
             readiness.await(backend::missingNeighbours, NEIGHBOURS_TIMEOUT);
             readiness.await(backend::missingStreams, STREAMS_TIMEOUT);
@@ -172,12 +172,12 @@ final class Node implements AutoCloseable {
         LOG.info("Server is ready");
     }
 
-    /** The node is about to end: a start that still waits for something lets no client in any more. Any thread. */
+    /** Called before shutdown: a startup that is still waiting returns without accepting clients. Any thread. */
     void cancelStart() {
         readiness.cancel();
     }
 
-    /** As it is now. */
+    /** The current configuration, including reloads. */
     NodeConfig config() {
         return config;
     }
@@ -186,10 +186,10 @@ final class Node implements AutoCloseable {
         return clientPort;
     }
 
-    /** 0 while no pages are served. Any thread. */
+    /** 0 while monitoring isn't running. Any thread. */
     int monitorPort() {
-        Monitoring pages = monitoring;
-        return pages == null ? 0 : pages.port();
+        Monitoring endpoints = monitoring;
+        return endpoints == null ? 0 : endpoints.port();
     }
 
     int webSocketPort() {
@@ -201,7 +201,9 @@ final class Node implements AutoCloseable {
         return backend;
     }
 
-    /** Ends gently: hands leadership over, then closes the clients one by one. Returns when none is left. */
+    /**
+     * Graceful shutdown: transfers leadership, then closes client connections one by one. Returns when all are closed.
+     */
     void lameDuck() {
         Backend behind = backend;
         if (behind != null) {
@@ -219,7 +221,7 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Reads the configuration again, and applies it. Returns what is wrong with it; empty where it holds now. Any thread. */
+    /** Rereads and applies the configuration. Returns the error message, or empty on success. Any thread. */
     Optional<String> reload() {
         try {
             if (config.files().config() == null) {
@@ -236,7 +238,9 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Applies all of the configuration. Throws {@link ConfigException} where that needs a restart: then nothing has changed. */
+    /**
+     * Applies the whole configuration. If a change needs a restart, throws {@link ConfigException} and changes nothing.
+     */
     private synchronized void apply(NodeConfig next) {
         List<String> changes = Reload.changes(config, next);
         List<ListenerSpec> listeners;
@@ -244,10 +248,10 @@ final class Node implements AutoCloseable {
         try {
             NodeConfig.Cluster cluster = next.cluster();
             if (cluster != null && cluster.tls() != null) {
-                // Links read renewed files by themselves; a reload tells whether they can be used.
+                // Links pick up renewed certificate files on their own; a reload only validates the files.
                 Tls.betweenNodes(cluster.tls());
             }
-            listeners = GatewaySettings.entrances(next);
+            listeners = GatewaySettings.listenerSpecs(next);
             monitorTls = next.encryption().monitor()
                     ? GatewaySettings.tls(next.encryption().tls())
                     : null;
@@ -278,7 +282,7 @@ final class Node implements AutoCloseable {
         if (monitoring != null) {
             monitoring.close();
         }
-        pageThreads.close();
+        monitoringExecutor.close();
         if (backend != null) {
             backend.leave();
         }
@@ -292,20 +296,20 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * Closes a node whose state may be torn: its groups fall silent first, and it records and hands over nothing. Until
-     * {@code closed} has run, {@code /healthz} names the trouble.
+     * Closes a node whose in-memory state may be inconsistent: stops its Raft groups first, and neither records
+     * progress nor transfers leadership. {@code /healthz} reports {@code trouble} until {@code closed} has run.
      */
     void abandon(String trouble, Runnable closed) {
-        Optional<Monitoring> pages = Optional.ofNullable(monitoring);
-        pages.ifPresent(open -> open.add("/healthz", HealthEndpoint.ofClosedNode(trouble)));
+        Optional<Monitoring> endpoints = Optional.ofNullable(monitoring);
+        endpoints.ifPresent(open -> open.add("/healthz", HealthEndpoint.ofClosedNode(trouble)));
         Optional<Backend> behind = Optional.ofNullable(backend);
         behind.flatMap(Backend::store).ifPresent(StoreStack::stop);
         system.close();
-        pageThreads.close();
+        monitoringExecutor.close();
         gateway.close();
         behind.ifPresent(Backend::close);
         closed.run();
-        pages.ifPresent(Monitoring::close);
+        endpoints.ifPresent(Monitoring::close);
         Optional.ofNullable(portsFile).ifPresent(PortsFile::close);
     }
 

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What of a configuration may change while the node runs, and what that changes. */
+/** Compares two configurations for a reload: rejects changes that need a restart and lists the others. */
 final class Reload {
     private final NodeConfig present;
     private final NodeConfig next;
@@ -30,8 +30,8 @@ final class Reload {
     }
 
     /**
-     * One line for each thing that changes. Throws {@link ConfigException} that names everything that needs a restart; then
-     * nothing may be applied.
+     * Returns one line per changed setting. Throws a {@link ConfigException} that lists every change that needs a
+     * restart; in that case nothing may be applied.
      */
     static List<String> changes(NodeConfig present, NodeConfig next) {
         Reload reload = new Reload(present, next);
@@ -69,7 +69,10 @@ final class Reload {
                 next.jetStream().maxFile());
     }
 
-    /** Streams may have reserved all of the old limit; one that wasn't configured is -1, and depends on the machine. */
+    /**
+     * Allows only an increase, because streams may have reserved all of the old limit. An unset limit (-1) depends on
+     * the machine, so it can't be compared.
+     */
     private void onlyRaised(String field, long old, long wanted) {
         if (wanted != old && (old < 0 || wanted < old)) {
             refused.add(field + ": old=" + old + ", new=" + wanted);
@@ -96,7 +99,7 @@ final class Reload {
                 all.maxRequests());
     }
 
-    /** The operators and their resolver, without what the configuration says of single accounts. */
+    /** The operators and their resolver, without the settings for individual accounts. */
     private static NodeConfig.@Nullable Operators trust(NodeConfig config) {
         NodeConfig.Operators all = config.operators();
         return all == null ? null : new NodeConfig.Operators(all.tokens(), all.resolver(), Map.of(), Set.of(), "");
@@ -131,9 +134,10 @@ final class Reload {
     }
 
     /**
-     * A remote by its values: equal after each reading of the same file, which keys and certificates aren't.
+     * A remote reduced to values that compare equal when the same file is read twice; key and certificate objects
+     * don't.
      *
-     * @param nkey what this node signs with; empty for nothing
+     * @param nkey the public key of this node's signing key; empty if there is none
      */
     private record Hub(LeafRemote remote, String nkey) {
         static Hub of(LeafRemote remote) {

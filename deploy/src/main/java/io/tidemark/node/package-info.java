@@ -1,7 +1,7 @@
 /**
- * The program: {@link io.tidemark.node.Main} reads what it was told, builds a {@code Node} out of the modules, starts it and
- * waits. The only place where modules are wired to each other, and where signals, system properties and the environment are
- * looked at.
+ * The server program: {@link io.tidemark.node.Main} reads the configuration, builds a {@code Node} from the modules,
+ * starts it and waits for shutdown. Only this package and its subpackages wire modules together and use signals, system
+ * properties and the environment.
  */
 @NullMarked
 package io.tidemark.node;

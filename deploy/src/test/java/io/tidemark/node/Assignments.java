@@ -26,7 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Streams as the meta group would have placed them: number 7 is N7, of account A, on n1 and as many more as it has replicas. */
+/**
+ * Stream assignments as the meta group would create them: stream 7 is named N7, belongs to account A, and is placed on
+ * n1 and as many further nodes as its replica count needs.
+ */
 public final class Assignments {
     public static final ServerLimits CLUSTER = new ServerLimits(0, 0, 0, "C", ServerLimits.AccountLimits.NONE);
 
@@ -58,7 +61,7 @@ public final class Assignments {
                 List.of());
     }
 
-    /** The same with a consumer of that name, and no other. */
+    /** A copy of the stream whose only consumer has that name. */
     public static StreamAssignment with(StreamAssignment stream, String consumer) {
         ConsumerConfig config = ((Checked.Accepted<ConsumerConfig>) ConsumerConfigRules.complete(
                         new ConsumerConfigRequest(ConsumerConfigRequest.EMPTY, "", "", false, false, List.of())

@@ -11,7 +11,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The least that a client of a node needs: it asks, listens and publishes. */
+/** A minimal NATS client that can request, subscribe and publish. */
 final class Client implements Closeable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final AtomicInteger LAST_INBOX = new AtomicInteger();
@@ -41,7 +41,7 @@ final class Client implements Closeable {
         }
     }
 
-    /** Returns once the node has taken what was sent. */
+    /** Returns once the node has processed everything sent so far. */
     void flush() {
         send("PING\r\n");
         find("PONG");
@@ -56,7 +56,7 @@ final class Client implements Closeable {
         send("PUB " + subject + " " + text.length() + "\r\n" + text + "\r\n");
     }
 
-    /** The answer's payload, or its status where it has none. */
+    /** The response's payload, or its status if it has no payload. */
     String request(String subject, String body) {
         String reply = inbox + "." + LAST_INBOX.incrementAndGet();
         send("PUB " + subject + " " + reply + " " + body.length() + "\r\n" + body + "\r\n");
@@ -64,7 +64,7 @@ final class Client implements Closeable {
         return line();
     }
 
-    /** The next line that holds the text; those before it are passed over. */
+    /** Skips to the next line that contains the text, and returns that line. */
     String find(String text) {
         for (String line = line(); ; line = line()) {
             if (line.contains(text)) {

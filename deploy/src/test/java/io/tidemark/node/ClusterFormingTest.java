@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How nodes find each other, and whom they let in. */
+/** How nodes discover each other, and which nodes they admit. */
 class ClusterFormingTest {
     private Nodes nodes;
 
@@ -32,14 +32,14 @@ class ClusterFormingTest {
     private static void create(Client client, String name, int replicas) {
         Nodes.ask(client, "$JS.API.STREAM.CREATE." + name, stream(name, replicas), answer -> {
             boolean isCreated = !answer.contains("\"error\"");
-            // Until there are enough nodes, a create may be put off, and never refused for good.
+            // Until there are enough nodes, a create may fail with a temporary error, but never with a permanent one.
             assertThat(isCreated || answer.contains("\"code\":503")).as(answer).isTrue();
             return isCreated;
         });
     }
 
     @Test
-    void aChainOfAddressesIsEnoughForEverybodyToHearEverybody() {
+    void aChainOfRoutesFormsAFullMesh() {
         Node first = nodes.start("a");
         Node second = nodes.start("b", "--routes", Nodes.routes(first));
         Node third = nodes.startPlain("c", List.of("--routes", Nodes.routes(second)));
@@ -60,7 +60,7 @@ class ClusterFormingTest {
     }
 
     @Test
-    void aLivingNodesNameCannotBeTakenOver() {
+    void theNameOfARunningNodeCannotBeReused() {
         Node first = nodes.start("a");
         Node second = nodes.start("b", "--routes", Nodes.routes(first));
         Node third = nodes.start("c", "--routes", Nodes.routes(first, second));
@@ -80,7 +80,7 @@ class ClusterFormingTest {
     }
 
     @Test
-    void nodesWithCertificatesOfOneAuthoritySpeakTlsToEachOther(@TempDir Path directory) throws IOException {
+    void nodesWithCertificatesFromOneCaConnectOverTls(@TempDir Path directory) throws IOException {
         Path certificates = Path.of("..", "client-gateway", "src", "test", "resources", "tls")
                 .toAbsolutePath();
         Path file = directory.resolve("tls.conf");
@@ -102,7 +102,7 @@ class ClusterFormingTest {
     }
 
     @Test
-    void onlyNodesThatKnowTheSecretGetIn() {
+    void onlyNodesThatKnowTheSecretCanJoin() {
         Node first = nodes.startPlain("a", List.of("--cluster", "nats://route:secret@127.0.0.1:-1"));
         Node member = nodes.startPlain(
                 "b", List.of("--cluster", "nats://route:secret@127.0.0.1:-1", "--routes", Nodes.routes(first)));

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes, whose stores are changed as an earlier build could leave them. */
+/** Runs whole nodes whose stores were modified to diverge, as an earlier build could leave them. */
 class DifferingReplicasTest {
     private static final Duration POLL = Duration.ofMillis(30);
     private static final Duration SOON = Duration.ofMillis(250);
@@ -105,7 +105,7 @@ class DifferingReplicasTest {
         return new StreamReader(content(node, stream), stream.number()).state().messages();
     }
 
-    /** Leaves the stream's config, which is row 0 of its state. */
+    /** Keeps only the stream's config, which is row 0 of its state. */
     private void empty(Node node, StreamAssignment stream) {
         GroupStore content = content(node, stream);
         WriteBatch batch = content.batch();

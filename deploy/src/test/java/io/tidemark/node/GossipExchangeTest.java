@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the clients of one node notice of another one. */
+/** How gossip makes the state of one node visible to the clients of another. */
 class GossipExchangeTest {
     private static final String LIMITED = "{\"user\":\"a\",\"pass\":\"pw\"}";
     private static final String FILE = """
@@ -90,7 +90,7 @@ class GossipExchangeTest {
     }
 
     @Test
-    void clientsLearnTheListenersOfTheirKindAndThatTheLastOtherNodeHasLeft() {
+    void clientsLearnTheUrlsForTheirConnectionTypeAndThatTheLastOtherNodeHasLeft() {
         String own = "\"connect_urls\":[\"127.0.0.1:" + first.webSocketPort() + "\"";
         eventually(() -> assertThat(webSocketInfo()).contains(own + ",\"127.0.0.1:" + second.webSocketPort() + "\"]"));
 
@@ -166,14 +166,14 @@ class GossipExchangeTest {
     private long numberOfNextGossip(String node) {
         Bytes stale = new NodeGossip("unlinked", "", 0, "", Map.of()).encode();
         Routes routes = Objects.requireNonNull(first.backend()).routes().orElseThrow();
-        return routes.askAll(RouteService.Kind.BULLETIN, stale, Program.TIMEOUT).join().stream()
+        return routes.askAll(RouteService.Kind.GOSSIP, stale, Program.TIMEOUT).join().stream()
                 .map(NodeGossip::decode)
                 .filter(gossip -> gossip.node().equals(node))
                 .mapToLong(NodeGossip::number)
                 .sum();
     }
 
-    /** Each request for a page goes to the other node, too. */
+    /** Includes monitoring requests, which are forwarded to the other node too. */
     private long sentToNodes() throws IOException {
         JsonObject varz = varz(first);
         return varz.number("out_msgs", 0) - varz.number("out_client_msgs", 0);

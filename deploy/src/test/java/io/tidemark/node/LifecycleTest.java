@@ -24,7 +24,7 @@ class LifecycleTest {
     Path directory;
 
     @Test
-    void aNodeWhoseStoreFailsOnASoundDiskStartsAgainWithWhatWasAcknowledged() throws IOException {
+    void aNodeWhoseStoreFailsOnAHealthyDiskRestartsWithAllAckedMessages() throws IOException {
         Node node = start();
         try (RawClient client = new RawClient(node.clientPort(), ANYBODY)) {
             assertThat(client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"]}"))

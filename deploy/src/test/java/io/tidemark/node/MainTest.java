@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Command lines that end without a server: exit status and messages are those of nats-server. */
+/** Command lines that exit without starting a server. The exit status and messages match nats-server's. */
 class MainTest {
     @TempDir
     Path directory;
@@ -47,7 +47,7 @@ class MainTest {
                 "-p=x | invalid value \"x\" for flag -p: parse error",
                 "-T=x | invalid boolean value \"x\" for -T: parse error",
             })
-    void whatIsNoFlagIsNamedBeforeTheUsage(String flag, String message) {
+    void anInvalidFlagIsReportedBeforeTheUsage(String flag, String message) {
         assertThat(run(flag)).isZero();
 
         assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo(message + System.lineSeparator());
@@ -66,7 +66,7 @@ class MainTest {
                 "-a,127.0.0.1,-l,/no/such/log | error opening file: open /no/such/log: no such file or directory",
                 "--syslog | flag -s is not supported yet",
             })
-    void aMistakeEndsTheProgram(String line, String message) {
+    void theProgramExitsOnAConfigurationError(String line, String message) {
         assertThat(run(line.split(","))).isEqualTo(1);
 
         assertThat(err.toString(StandardCharsets.UTF_8).strip()).isEqualTo("nats-server: " + message);

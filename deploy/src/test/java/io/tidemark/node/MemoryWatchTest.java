@@ -51,11 +51,11 @@ class MemoryWatchTest {
     }
 
     private void lackThreads() {
-        await().atMost(Program.TIMEOUT).until(() -> memory.takeOn(new OutOfMemoryError(NO_THREAD)));
+        await().atMost(Program.TIMEOUT).until(() -> memory.handle(new OutOfMemoryError(NO_THREAD)));
     }
 
     @Test
-    void aNodeThatLacksThreadsStartsAgainWithWhatWasAcknowledged() throws IOException {
+    void aNodeThatRunsOutOfThreadsRestartsWithAllAckedMessages() throws IOException {
         Node node = start("-js", "-sd", directory.toString());
         try (RawClient client = new RawClient(node.clientPort(), ANYBODY)) {
             client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"]}");
@@ -74,7 +74,7 @@ class MemoryWatchTest {
     }
 
     @Test
-    void untilThenItIsAliveAndNamesItsTrouble() {
+    void anAbandonedNodeIsAliveAndReportsTheCauseUntilItRestarts() {
         Node node = start("-m", "-1");
         List<String> answers = new ArrayList<>();
 
@@ -96,22 +96,22 @@ class MemoryWatchTest {
     }
 
     @Test
-    void theFourthShortageInARowEndsTheProcess() {
+    void theFourthShortageInARowHaltsTheProcess() {
         for (int i = 0; i < 3; i++) {
-            memory.clear(start()::abandon, NO_THREAD, () -> false);
+            memory.recover(start()::abandon, NO_THREAD, () -> false);
         }
         assertThat(ended).isEmpty();
 
         try (Node node = start()) {
-            memory.clear(node::abandon, NO_THREAD, () -> false);
+            memory.recover(node::abandon, NO_THREAD, () -> false);
         }
 
         assertThat(ended).containsExactly(FatalErrors.EXIT_STATUS);
     }
 
     @Test
-    void whatOutlivesANodeIsNotTakenOn() {
-        assertThat(memory.takeOn(new OutOfMemoryError(NO_THREAD)))
+    void errorsThatARestartCannotFixAreNotHandled() {
+        assertThat(memory.handle(new OutOfMemoryError(NO_THREAD)))
                 .as("during a start")
                 .isFalse();
         OutOfMemoryError inInitializer = new OutOfMemoryError(NO_THREAD);
@@ -119,14 +119,14 @@ class MemoryWatchTest {
         CompletableFuture.runAsync(() -> memory.await(new CompletableFuture<>()), task -> new Thread(task).start());
         lackThreads();
 
-        assertThat(memory.takeOn(inInitializer)).isFalse();
-        assertThat(memory.takeOn(new OutOfMemoryError("Java heap space"))).isFalse();
-        assertThat(memory.takeOn(new OutOfMemoryError("failed to allocate 8 byte(s) of direct memory")))
+        assertThat(memory.handle(inInitializer)).isFalse();
+        assertThat(memory.handle(new OutOfMemoryError("Java heap space"))).isFalse();
+        assertThat(memory.handle(new OutOfMemoryError("failed to allocate 8 byte(s) of direct memory")))
                 .isTrue();
     }
 
     @Test
-    void aSchedulerDoesNotKeepALackOfMemoryToItself() {
+    void aSchedulerReportsOutOfMemoryErrors() {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         OutOfMemoryError lack = new OutOfMemoryError(NO_THREAD);
         ScheduledExecutorService timer = MemoryErrors.reportingScheduler(Thread::new);
@@ -140,7 +140,7 @@ class MemoryWatchTest {
         timer.shutdown();
     }
 
-    /** Takes heap until its reserve is used up; the JVM ends it where an allocation fails. */
+    /** Allocates until the heap reserve is used up. The JVM exits if an allocation fails first. */
     static final class Hoarder {
         public static void main(String[] arguments) {
             HeapReserve reserve = new HeapReserve();

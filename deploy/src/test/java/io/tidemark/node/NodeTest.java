@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeTest {
     @ParameterizedTest
     @ValueSource(strings = {"websocket { no_tls: true, ", "leafnodes { "})
-    void aListenerWhosePortIsTakenIsNamed(String listener, @TempDir Path directory) throws IOException {
+    void aListenerWhosePortIsInUseIsReported(String listener, @TempDir Path directory) throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
             Path file = Files.writeString(
@@ -46,7 +46,7 @@ class NodeTest {
                 "70000 | cluster { name: c, listen: \"127.0.0.1:-1\", raft_port: 70000 }",
                 "66000 | cluster { name: c, listen: \"127.0.0.1:65000\" }",
             })
-    void aListenerWhosePortIsNoneIsNamed(int port, String listener, @TempDir Path directory) throws IOException {
+    void aListenerWithAnInvalidPortIsReported(int port, String listener, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.conf"), """
             server_name: n1
             port: -1

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Nodes in this process, each on ports of its own; closed together. */
+/** In-process nodes, each on its own ports, that are closed together. */
 final class Nodes implements AutoCloseable {
     private static final long TIMEOUT_NANOS = 90_000_000_000L;
 
@@ -29,7 +29,7 @@ final class Nodes implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** With a store of its own, which outlives it. */
+    /** Starts a node with its own store directory, which is kept when the node stops. */
     Node start(String name, String... more) {
         return startOn(name, name, more);
     }
@@ -42,7 +42,7 @@ final class Nodes implements AutoCloseable {
         return startPlain(name, flags);
     }
 
-    /** Without a store. */
+    /** Starts a node without JetStream. */
     Node startPlain(String name, List<String> more) {
         List<String> flags = new ArrayList<>(List.of("-a", "127.0.0.1", "-p", "-1", "-n", name));
         flags.addAll(List.of("--cluster_name", "c"));
@@ -62,7 +62,7 @@ final class Nodes implements AutoCloseable {
         node.close();
     }
 
-    /** The value of {@code --routes} that leads to these nodes. */
+    /** The value of {@code --routes} that points to these nodes. */
     static String routes(Node... nodes) {
         List<String> routes = new ArrayList<>();
         for (Node node : nodes) {
@@ -76,7 +76,7 @@ final class Nodes implements AutoCloseable {
         return Objects.requireNonNull(node.backend()).routes().orElseThrow().connected();
     }
 
-    /** Asks until the answer is as expected, and returns it. */
+    /** Repeats the request until the response is as expected, and returns that response. */
     static String ask(Client client, String subject, String body, Predicate<String> expected) {
         long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
         String answer = client.request(subject, body);

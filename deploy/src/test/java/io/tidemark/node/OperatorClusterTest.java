@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes whose accounts an operator has signed. */
+/** Clusters in operator mode. */
 class OperatorClusterTest {
     @TempDir
     Path directory;
@@ -30,7 +30,7 @@ class OperatorClusterTest {
         }
     }
 
-    /** Writes the node's file, and returns the flags that name it. */
+    /** Writes the node's configuration file, and returns the flags that select it. */
     private List<String> configure(String node, String more, String... accounts) throws IOException {
         String preloaded = Stream.of(accounts)
                 .map(account -> tokens.getProperty(account) + ": " + tokens.getProperty(account + ".jwt"))
@@ -50,7 +50,7 @@ class OperatorClusterTest {
     }
 
     @Test
-    void aCacheFetchesItsClientsAccountsAndThoseThatImportElsewhere() throws IOException {
+    void aCacheResolverFetchesTheAccountsOfLocalClientsAndOfImportersOnOtherNodes() throws IOException {
         try (Nodes nodes = new Nodes(directory)) {
             Node full = nodes.startPlain("a", configure("a", resolver("full"), "system", "writer", "reader"));
             Node cache = nodes.startPlain("b", configure("b", resolver("cache"), "system"));

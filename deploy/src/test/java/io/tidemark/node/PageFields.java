@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A page as a list of fields with their values; what differs from run to run is shown as its type. A recorded page has a mark
- * before each field: a blank where nats-server 2.15.1 shows the same, {@code -} for what only nats-server shows, {@code +} for
- * what only Tidemark shows.
+ * A monitoring response as a list of fields and values; values that vary between runs are replaced by their type. In a
+ * recorded response each field has a prefix: a space if nats-server 2.15.1 shows the same, {@code -} if only
+ * nats-server shows it, {@code +} if only Tidemark does.
  */
 public record PageFields(Map<String, String> values) {
-    /** Counts what other tests have asked for. */
+    /** This field counts the requests of other tests too. */
     private static final String ASKED = "http_req_stats";
 
     private static final Pattern LINE = Pattern.compile("^( *)(?:\"([^\"]+)\": )?(.*?),?$");
@@ -60,7 +60,7 @@ public record PageFields(Map<String, String> values) {
         return value.startsWith("\"") ? "text" : value.matches("-?[0-9.E]+") ? "number" : value;
     }
 
-    /** The recorded page, as nats-server showed it and as Tidemark is to show it. */
+    /** The recorded response: the fields that nats-server showed and those expected from Tidemark. */
     public static List<String> recorded(String name) throws IOException {
         return Files.readAllLines(file(name));
     }
@@ -69,7 +69,7 @@ public record PageFields(Map<String, String> values) {
         return Path.of("src", "test", "resources", "pages", name + ".txt");
     }
 
-    /** This page beside that of nats-server, in the form that is recorded. */
+    /** Compares this response with nats-server's, in the recorded format. */
     public List<String> beside(PageFields original) {
         Map<String, String> lines = new TreeMap<>();
         original.values.forEach((field, value) -> {
@@ -82,7 +82,7 @@ public record PageFields(Map<String, String> values) {
                 .toList();
     }
 
-    /** What nats-server showed when the page was recorded. */
+    /** Extracts nats-server's response from a recording. */
     public static PageFields original(List<String> recorded) {
         return new PageFields(recorded.stream()
                 .filter(line -> !line.startsWith("+ "))

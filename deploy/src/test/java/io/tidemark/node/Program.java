@@ -18,7 +18,10 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The program as users start it: the launcher, on a distribution of this build's classes. Ends what it started. */
+/**
+ * Runs the program as users do: through the launcher, on a distribution of this build's classes. Stops the processes
+ * that it started when closed.
+ */
 public final class Program implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -26,7 +29,7 @@ public final class Program implements AutoCloseable {
     private final Path lib;
     private final List<Process> started = new ArrayList<>();
 
-    /** What a command printed, both streams together, and how it ended. */
+    /** A command's exit status and its combined standard output and error. */
     record Ended(int status, String output) {}
 
     Program(Path home) throws IOException {
@@ -62,7 +65,7 @@ public final class Program implements AutoCloseable {
         return bin.resolveSibling("etc/jvm.options");
     }
 
-    /** A name for the launcher that no other process has, so that signals without a pid find only what was started here. */
+    /** A unique name for the launcher, so that signals sent without a pid reach only processes started here. */
     String alias(String name) throws IOException {
         String unique = name + "-" + ProcessHandle.current().pid() + "-" + started.size();
         Files.createSymbolicLink(bin.resolve(unique), Path.of("tidemark"));
@@ -74,7 +77,10 @@ public final class Program implements AutoCloseable {
         return start(log, List.of(bin.resolve(name).toString()), arguments);
     }
 
-    /** The same as a script's background job under {@code nohup}: both signals are ignored in what that starts. */
+    /**
+     * Starts a server as a script's background job under {@code nohup}, so that it inherits SIGINT and SIGHUP as
+     * ignored.
+     */
     Process startInBackground(Path log, String name, String... arguments) throws IOException {
         String path = bin.resolve(name).toString();
         return start(log, List.of("sh", "-c", "trap '' INT HUP; exec \"$0\" \"$@\"", path), arguments);
@@ -91,7 +97,7 @@ public final class Program implements AutoCloseable {
         return process;
     }
 
-    /** Runs a command that ends by itself. */
+    /** Runs a command that exits on its own. */
     Ended run(String name, String... arguments) throws IOException, InterruptedException {
         Path output = Files.createTempFile("program", ".out");
         try {
@@ -102,7 +108,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Waits for the end: the exit status. */
+    /** Waits for the process to exit, and returns its exit status. */
     static int end(Process process) throws InterruptedException {
         if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("still running: " + process.info());

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launched program beside nats-server: what signals do to it, and the files that it writes. */
+/** Checks that the launched program handles signals and writes its files as nats-server does. */
 class ProgramTest {
     @TempDir
     Path directory;
@@ -96,7 +97,7 @@ class ProgramTest {
 
     @ParameterizedTest
     @CsvSource({"INT, interrupt", "TERM, terminated"})
-    void aSignalEndsTheServerAlsoWhereAScriptStartedItInTheBackground(String signal, String name) throws Exception {
+    void aSignalStopsTheServerEvenIfAScriptStartedItInTheBackground(String signal, String name) throws Exception {
         Process server = program.startInBackground(output, "nats-server", flags());
         Program.awaitText(log, "Server is ready");
 
@@ -110,7 +111,7 @@ class ProgramTest {
     }
 
     @Test
-    void lameDuckModeTellsTheClientsOutlastsATermAndEndsOnceTheyAreGone() throws Exception {
+    void lameDuckModeNotifiesClientsIgnoresSigtermAndExitsOnceTheyAreGone() throws Exception {
         Process server = program.start(output, "nats-server", flags());
         Program.awaitText(log, "Server is ready");
 
@@ -118,7 +119,7 @@ class ProgramTest {
             Program.signal(server, "USR2");
             Program.signal(server, "TERM");
             while (!client.awaitLine("INFO").contains("\"ldm\":true")) {
-                // The first one greets.
+                // The first INFO is the greeting.
             }
             Program.awaitText(log, "Entering lame duck mode");
             assertThat(client.request("$SYS.REQ.USER.INFO", "")).contains("$G");
@@ -155,7 +156,7 @@ class ProgramTest {
                 "--signal=reload=no.pid | 1 | nats-server: invalid pid: no.pid",
                 "--signal=ldm=99999999 | 1 | 'nats-server: \nsignal \"ldm\" 99999999: no such process'",
             })
-    void theLauncherAnswersByItself(String flag, int status, String text) throws Exception {
+    void theLauncherHandlesVersionAndSignalFlagsItself(String flag, int status, String text) throws Exception {
         assertThat(program.run("nats-server", flag)).isEqualTo(new Program.Ended(status, text + "\n"));
     }
 
@@ -172,18 +173,19 @@ class ProgramTest {
                 .doesNotContain("later = ", "earlier = ");
     }
 
-    @Test
-    void aLineThatIsNoJvmOptionIsRefusedWithItsNumber() throws Exception {
-        Files.writeString(program.jvmOptions(), "-Xss1m\nXmx2g\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"Xmx2g", "17-:Xmx1g", "-Xmx1g # heap", "-Dname=\"a b\""})
+    void anInvalidJvmOptionIsRejectedWithItsLineNumber(String line) throws Exception {
+        Files.writeString(program.jvmOptions(), "-Xss1m \n" + line + "\n");
 
         Program.Ended ended = program.run("nats-server", "--version");
 
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.output()).contains("jvm.options:2: not a JVM option: Xmx2g");
+        assertThat(ended.output()).contains("jvm.options:2: not a JVM option: " + line);
     }
 
     @Test
-    void aServerThatCannotStartEnds() throws Exception {
+    void aServerThatCannotStartExits() throws Exception {
         Program.Ended ended = program.run("nats-server", "-a", "127.0.0.1", "-p", "70000");
 
         assertThat(ended.status()).isEqualTo(1);

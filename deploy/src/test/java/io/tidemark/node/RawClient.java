@@ -28,7 +28,7 @@ public final class RawClient implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The next line without its end; throws where the server says nothing for long or has closed. */
+    /** The next line, without its terminator. Throws on a timeout or if the server has closed the connection. */
     String line() throws IOException {
         StringBuilder line = new StringBuilder();
         int next;
@@ -41,7 +41,7 @@ public final class RawClient implements AutoCloseable {
         return line.substring(0, Math.max(0, line.length() - 1));
     }
 
-    /** Reads on until a line begins so. */
+    /** Reads until a line starts with this prefix. */
     public String awaitLine(String begin) throws IOException {
         String line = line();
         while (!line.startsWith(begin)) {
@@ -56,7 +56,7 @@ public final class RawClient implements AutoCloseable {
         awaitLine("PONG");
     }
 
-    /** The next message: its subject, a blank, its payload. */
+    /** The next message: its subject and payload, separated by a space. */
     public String message() throws IOException {
         String[] parts = awaitLine("MSG ").split(" ");
         byte[] payload = in.readNBytes(Integer.parseInt(parts[parts.length - 1]));

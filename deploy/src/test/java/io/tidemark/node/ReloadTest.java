@@ -33,7 +33,7 @@ class ReloadTest {
     }
 
     @Test
-    void anAccountStoresNoMoreThanItMayFromNowOn() throws IOException {
+    void aReloadedAccountStorageLimitIsEnforced() throws IOException {
         try (RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
             client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"]}");
             assertThat(client.request("s", "x".repeat(900))).isEqualTo("{\"stream\":\"S\",\"seq\":1}");
@@ -63,7 +63,7 @@ class ReloadTest {
     }
 
     @Test
-    void whatNeedsARestartIsNamedAndNothingChanges() throws IOException, InterruptedException {
+    void aChangeThatNeedsARestartIsReportedAndNothingIsApplied() throws IOException, InterruptedException {
         assertThat(node.reload("server_name: n1", "server_name: n2\nmax_payload: 1000"))
                 .hasValue("config reload not supported for ServerName: old=n1, new=n2");
 
@@ -80,7 +80,7 @@ class ReloadTest {
     }
 
     @Test
-    void aHubIsTheSameUntilSomethingOfItsEntryChanges() throws IOException {
+    void aLeafRemoteCountsAsUnchangedUntilItsEntryChanges() throws IOException {
         Path tls = Path.of("..", "client-gateway", "src", "test", "resources", "tls");
         String hub = "url: \"tls://u:secret@hub:7422\", tls { ca_file: \"%1$s/ca.pem\" }".formatted(tls);
 
@@ -107,7 +107,7 @@ class ReloadTest {
     }
 
     @Test
-    void pagesShowAccountsAsTheyAreNow() throws IOException, InterruptedException {
+    void endpointsShowTheReloadedAccounts() throws IOException, InterruptedException {
         assertThat(node.reload("B {", """
                 C { jetstream: enabled, exports: [{service: help, accounts: [B]}] }
                 B { imports: [{service: {account: C, subject: help}, to: ask}], mappings { old: new },""")).isEmpty();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Streams get other replicas and leaders while they are used. */
+/** Changes the replicas and leaders of streams while they are in use. */
 class ReplicaChangesTest {
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"([^\"]*)\"");
 
@@ -44,7 +44,7 @@ class ReplicaChangesTest {
         Nodes.ask(client, "s", "message " + published, answer -> answer.contains("\"seq\":" + published));
     }
 
-    /** Until the stream has a leader and so many others that are up to date; its info then. */
+    /** Waits until the stream has a leader and this many current followers; returns the stream info. */
     private String awaitReplicas(int others) {
         return Nodes.ask(client, "$JS.API.STREAM.INFO.S", "", info -> {
             int at = info.indexOf("\"replicas\":[");

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients and probes meet at a node that has just started, or has lost its cluster. */
+/** How a node that has just started, or has lost its cluster, responds to clients and health probes. */
 class RestartTest {
     private static final String STREAM = "{\"name\":\"S\",\"subjects\":[\"s\"]}";
 
@@ -39,7 +39,7 @@ class RestartTest {
     }
 
     @Test
-    void aNodeWithoutItsFellowInitialMembersIsAliveButNotHealthy() throws IOException {
+    void aNodeWithoutTheOtherInitialMembersIsAliveButNotHealthy() throws IOException {
         Path file = Files.writeString(directory.resolve("node.conf"), """
                 cluster { name: c, listen: "127.0.0.1:-1", founders: [a, b, c] }
                 accounts { $SYS { users: [{user: sys, password: pw}] } }
@@ -57,7 +57,7 @@ class RestartTest {
     }
 
     @Test
-    void varzAnswersOnceClientsAreLetIn() throws Exception {
+    void varzAnswersOnceClientsAreAccepted() throws Exception {
         CommandLine line =
                 CommandLine.parse("-a", "127.0.0.1", "-p", "-1", "-m", "-1", "-js", "-sd", directory.toString());
         HttpClient http = HttpClient.newHttpClient();

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** A node in this JVM, on free ports of this machine, with three accounts: the system's, one with JetStream, one without. */
+/**
+ * A node in this JVM, on free local ports, with three accounts: the system account, one with JetStream and one without.
+ */
 public final class RunningNode implements AutoCloseable {
     public static final String SYSTEM = "{\"user\":\"sys\",\"pass\":\"pw\"}";
     public static final String WITH_STREAMS =
@@ -49,7 +51,9 @@ public final class RunningNode implements AutoCloseable {
         return NodeConfig.read(line, Map.of(), NodeConfig.Defaults.ORIGINAL);
     }
 
-    /** Changes the first such text of the configuration file, and has the node read it again: says what is wrong with it. */
+    /**
+     * Replaces the first occurrence of {@code old} in the configuration file and reloads. Returns the error, if any.
+     */
     public Optional<String> reload(String old, String changed) throws IOException {
         String text = Files.readString(file);
         if (!text.contains(old)) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoreReloadTest {
     @Test
-    void aRaisedLimitAndNewTagsHoldAndALoweredLimitIsRefused(@TempDir Path directory) throws IOException {
+    void aRaisedLimitAndNewTagsApplyAndALoweredLimitIsRefused(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.conf"), "jetstream { max_file_store: 1000 }");
         try (Nodes nodes = new Nodes(directory)) {
             Node node = nodes.start("a", "-c", file.toString());

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps streams that are created or enlarged at the same time from reserving more than their account has: each gateway has judged
- * only its own request, by what existed then. Any thread.
+ * Prevents concurrent stream creations and enlargements from reserving more than their account's limit. Each front end
+ * has validated only its own request, against the streams that existed then. Thread-safe.
  */
 final class AccountReservationCheck {
     private final Supplier<PeerId> self;
@@ -34,7 +34,10 @@ final class AccountReservationCheck {
         budgets = known;
     }
 
-    /** Runs the proposal of a stream with this config, or answers why not. Where others under way decide, it is to be asked again. */
+    /**
+     * Runs the proposal of a stream with this config, or returns the rejection. If the result depends on other
+     * proposals in flight, it fails with a retryable error.
+     */
     CompletableFuture<MetaResponse> propose(
             String account, StreamConfig config, Supplier<CompletableFuture<MetaResponse>> proposal) {
         return config.limits().maxBytes() <= 0 ? proposal.get() : claim(account, config, proposal);

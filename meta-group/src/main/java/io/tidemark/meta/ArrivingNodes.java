@@ -5,11 +5,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether further nodes may be on their way into the cluster: nodes that are started together come one after the other.
- * Owned by the meta thread, but for {@link #isOpen()}.
+ * Tracks whether more nodes may be about to join the cluster: nodes that are started together join one after the other.
+ * Owned by the meta thread, except for {@link #isOpen()}.
  */
 final class ArrivingNodes {
-    /** After the last change of nodes or leader: long enough for a node that starts on a busy machine. */
+    /** Counted from the last change of nodes or leader; long enough for a node to start on a busy machine. */
     private static final long OPEN_MILLIS = 3_000;
 
     private final ScheduledExecutorService thread;
@@ -32,7 +32,7 @@ final class ArrivingNodes {
         }
     }
 
-    /** The cluster has another node or another leader. */
+    /** Called when the cluster's nodes or its leader have changed. */
     void changed() {
         open = true;
         long change = ++changes;

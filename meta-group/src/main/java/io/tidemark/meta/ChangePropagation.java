@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When a committed change may be answered: once it has arrived wherever a client may act on it. That is this node's image, the
- * other nodes' images, and the streams that lose what the change gives to another one.
+ * Delays the reply to a committed change until the change has propagated to every place where a client may act on it:
+ * this node's image, the other nodes' images, and the streams that lose a name or subject to another stream.
  */
 final class ChangePropagation {
     private static final Logger LOG = LoggerFactory.getLogger(ChangePropagation.class);
@@ -34,7 +34,7 @@ final class ChangePropagation {
     private final ScheduledExecutorService thread;
     private final Supplier<List<PeerId>> others;
 
-    /** @param others the members on the nodes that can be reached now */
+    /** @param others the members on the nodes that are currently reachable */
     ChangePropagation(ImageFeed feed, MetaLink link, ScheduledExecutorService thread, Supplier<List<PeerId>> others) {
         this.feed = feed;
         this.link = link;
@@ -42,7 +42,10 @@ final class ChangePropagation {
         this.others = others;
     }
 
-    /** What another node is told that asks whether the image here has a revision: which one it has, after a short wait. */
+    /**
+     * Answers another node's request to await a revision: returns this node's image revision once it gets there, or
+     * after a short timeout.
+     */
     CompletableFuture<MetaResponse> awaitRevision(long revision) {
         CompletableFuture<MetaImage> reached = feed.shows(image -> image.revision() >= revision);
         thread.schedule(() -> reached.cancel(false), OTHERS_BOUND_MILLIS, TimeUnit.MILLISECONDS);
@@ -50,7 +53,10 @@ final class ChangePropagation {
                 (at, failure) -> new MetaResponse.Revision(feed.image().revision()));
     }
 
-    /** Hands the reply on once this node's image has it, and the other nodes' have it or the bound has passed. */
+    /**
+     * Passes the reply on once this node's image has its revision, and the other nodes' images have it or a timeout has
+     * passed.
+     */
     CompletableFuture<MetaReply> seen(MetaReply reply) {
         long revision = reply.revision();
         if (revision == 0) {
@@ -60,24 +66,25 @@ final class ChangePropagation {
     }
 
     /**
-     * Where a name or a subject changes hands, the answer comes after each former owner has lost it: a stream that was deleted,
-     * once a majority of its replicas is gone; one that gave up a subject in an update, once its log has applied that. Then
-     * nothing that a gateway with an older image sends is acknowledged by them.
+     * If a name or a subject changes owner, delays the reply until every former owner has lost it: a deleted stream
+     * once a majority of its replicas has stopped, and a stream that released a subject in an update once its log has
+     * applied that update. After that, the former owners acknowledge nothing that a front end with an older image sends
+     * them.
      *
-     * <p>What was given up stands in the image until the stream's leader reports the loss as applied, so neither another
-     * leader nor another gateway, restarted or repeating, can miss it. The leader reports only after a configuration of that
-     * revision or a later one stands in its log, even where the log never saw the subject: a leader with an older image can
-     * then not give it back. A stream that is deleted first is waited for as such. One that has no leader, be it because it
-     * lost a majority of its disks for good, is waited for until it is deleted: fewer copies than a majority say nothing
-     * certain about who acknowledges.
+     * <p>A released subject stays in the image until the stream's leader reports the release as applied, so that
+     * neither another leader nor another front end can miss it, even after a restart or on a retry. The leader reports
+     * only after its log holds a config of that revision or a later one, even if the log never saw the subject, so that
+     * a leader with an older image can't restore the subject. If the stream is deleted first, the rule for deleted
+     * streams applies. A stream without a leader, even one that has permanently lost a majority of its disks, is waited
+     * for until it is deleted: a minority of replicas can't establish whether another replica still acknowledges.
      *
-     * <p>Replicas that can't be reached may yet acknowledge something, so where they are needed for the majority there is no
-     * success: the answer fails. The change is committed nevertheless and the failure says that its outcome is unknown, which
-     * is what the API has for "ask again": a create or an update that is repeated changes nothing and waits in its turn, and a
-     * delete that is repeated finds nothing.
+     * <p>Unreachable replicas may still acknowledge messages, so if they are needed for the majority, the reply fails.
+     * The change is committed nevertheless, and the failure reports an unknown outcome, which is the API's way of
+     * asking for a retry: a repeated create or update changes nothing and waits again, and a repeated delete finds
+     * nothing.
      */
     CompletableFuture<MetaReply> formerOwnersStopped(MetaCommand command, MetaReply reply) {
-        // As of this reply: a stream that is deleted later isn't a former owner of what this command took over.
+        // Determined as of this reply: a stream that is deleted later isn't a former owner for this command.
         List<FormerOwner> formerOwners =
                 reply.revision() == 0 ? List.of() : FormerOwner.all(feed.image(), command, reply);
         if (stopped(formerOwners, feed.image())) {
@@ -127,7 +134,7 @@ final class ChangePropagation {
         return all;
     }
 
-    /** Completes with the image's revision once it is at least that one; fails where it doesn't arrive. */
+    /** Completes with the image's revision once it is at least {@code revision}; fails on a timeout. */
     CompletableFuture<Long> imageHas(long revision) {
         CompletableFuture<MetaImage> here = feed.shows(image -> image.revision() >= revision);
         thread.schedule(

@@ -40,11 +40,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What the meta group's leader does with a command before it stands in the log: refuses what the state machine doesn't judge,
- * and chooses the nodes of a stream. May be called from any thread; it looks at this node's image.
+ * Preprocesses commands on the meta leader before they are proposed: runs the checks that the state machine doesn't
+ * run, and chooses the nodes for a stream. Reads this node's image. Thread-safe.
  */
 final class CommandIntake {
-    /** A node that was heard of within that time isn't gone. */
+    /** A node that has answered within this time counts as alive. */
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final String ALL_ACCOUNTS = "";
@@ -60,10 +60,10 @@ final class CommandIntake {
     final AccountReservationCheck claims;
     private final Executor imageThread;
 
-    /** The groups of new streams that are on their way into the image. */
+    /** The number of groups for new streams that are proposed but not in the image yet. */
     private final AtomicInteger comingGroups = new AtomicInteger();
 
-    /** Of all accounts: they share the nodes' room. Guarded by itself. */
+    /** Covers all accounts, because they share the nodes' storage. Guarded by itself. */
     private final ProposedStreams comingReservations = new ProposedStreams();
 
     CommandIntake(
@@ -87,7 +87,7 @@ final class CommandIntake {
         claims = new AccountReservationCheck(self, images);
     }
 
-    /** Judges and completes the command, and proposes it where nothing speaks against it. */
+    /** Validates and completes the command, and proposes it if it passes. */
     CompletableFuture<MetaResponse> propose(Group<MetaCommand, MetaReply> member, MetaCommand command, String asker) {
         Supplier<CompletableFuture<MetaResponse>> proposal = () -> complete(member, command, asker);
         MetaCommand inner = command.unwrapped();
@@ -124,7 +124,7 @@ final class CommandIntake {
         }
     }
 
-    /** Of a command that may reserve room. */
+    /** The stream config of a command that may reserve storage. */
     private Optional<StreamConfig> configOf(MetaCommand command) {
         if (command instanceof MetaCommand.CreateStream create) {
             return Optional.of(create.config());
@@ -137,7 +137,7 @@ final class CommandIntake {
                 : Optional.empty();
     }
 
-    /** @param reserving what commands before this one may reserve */
+    /** @param reserving the bytes that earlier commands in flight may reserve */
     private CompletableFuture<MetaResponse> complete(
             Group<MetaCommand, MetaReply> member, MetaCommand command, String asker, long reserving) {
         if (command.unwrapped() instanceof MetaCommand.UpdateStream update && !hasRoomFor(update)) {
@@ -166,12 +166,13 @@ final class CommandIntake {
             MetaCommand.CreateStream create,
             String asker,
             long reserving) {
-        int coming = comingGroups.get(); // before the image, which may show them by now
+        int coming = comingGroups.get(); // read before the image, which may include them by now
         if (!image().nodes().containsKey(self.get().node())) {
             return CompletableFuture.failedFuture(new UnavailableException(
                     UnavailableException.Reason.NOT_LEADER, "the leader hasn't entered its cluster yet"));
         }
-        // The placement of a name in use doesn't matter, but its refusal comes before that of the placement.
+        // If the name is in use, the placement is irrelevant, and that rejection takes precedence over a placement
+        // error.
         Optional<List<PeerId>> peers = image().stream(
                         create.account(), create.config().name())
                 .map(StreamAssignment::peers)
@@ -214,7 +215,7 @@ final class CommandIntake {
                 create.maxStreams(),
                 joins);
         CompletableFuture<MetaResponse> answer =
-                proposed(member, command instanceof MetaCommand.Once once ? once.with(placed) : placed);
+                proposed(member, command instanceof MetaCommand.Deduplicated once ? once.with(placed) : placed);
         if (needsGroup) {
             comingGroups.incrementAndGet();
             answer.whenCompleteAsync((response, failure) -> comingGroups.decrementAndGet(), imageThread);
@@ -243,8 +244,8 @@ final class CommandIntake {
         if (!scales && !relocates) {
             return proposed(member, command);
         }
-        Move.Wish wish = new Move.Wish(scales ? Move.Cause.SCALE : Move.Cause.RELOCATION, "");
-        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, wish), reserving);
+        Move.MoveTarget target = new Move.MoveTarget(scales ? Move.Cause.SCALE : Move.Cause.RELOCATION, "");
+        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, target), reserving);
     }
 
     private CompletableFuture<MetaResponse> placed(
@@ -253,13 +254,14 @@ final class CommandIntake {
         if (stream == null) {
             return refusal(JetStreamApiError.STREAM_NOT_FOUND.rejected());
         }
-        if (command instanceof MetaCommand.Once once && isDone(member, once)) {
-            // Apply knows the answer. Judged here, the copy would be refused for the move that it has begun itself.
+        if (command instanceof MetaCommand.Deduplicated once && isDone(member, once)) {
+            // Apply has the stored reply. If validated here, the duplicate would be rejected because of the move that
+            // the original started.
             return proposed(member, once);
         }
-        Move.Wish wish = place.wish();
+        Move.MoveTarget target = place.target();
         Move move = stream.replicas().move();
-        Optional<JetStreamApiError> conflict = move == null ? Optional.empty() : move.refuse(wish.cause());
+        Optional<JetStreamApiError> conflict = move == null ? Optional.empty() : move.refuse(target.cause());
         if (conflict.isPresent()) {
             return refusal(conflict.get().rejected());
         }
@@ -268,19 +270,19 @@ final class CommandIntake {
             return stillMoving();
         }
         StreamConfig config = Objects.requireNonNullElse(place.config(), stream.config());
-        List<PeerId> peers = Placement.change(image(), live(), stream, heeded(config), wish, policy)
+        List<PeerId> peers = Placement.change(image(), live(), stream, heeded(config), target, policy)
                 .orElse(null);
         if (peers == null) {
-            return noPeers(stream, config, wish);
+            return noPeers(stream, config, target);
         }
-        GroupId apart = wish.cause() == Move.Cause.WHOLE_GROUP ? null : GroupId.drawn(random);
+        GroupId apart = target.cause() == Move.Cause.WHOLE_GROUP ? null : GroupId.drawn(random);
         boolean needsGroup = apart != null
                 && image().streams().in(stream.group()).size() > 1
                 && !Set.copyOf(peers).equals(Set.copyOf(stream.peers()));
         List<PeerId> newcomers =
                 peers.stream().filter(peer -> !stream.peers().contains(peer)).toList();
         Optional<Rejected> full = refuseLoad(
-                        needsGroup ? peers : newcomers, newcomers, Placement.moving(image(), stream, wish))
+                        needsGroup ? peers : newcomers, newcomers, Placement.moving(image(), stream, target))
                 .or(() -> needsGroup ? refuseShare(peers, stream.account()) : Optional.empty());
         if (full.isPresent()) {
             return refusal(full.get());
@@ -289,12 +291,12 @@ final class CommandIntake {
             return stillReserving();
         }
         MetaCommand complete = new MetaCommand.PlaceStream(
-                place.id(), place.config(), peers, stream.replicas().revision(), wish, apart);
-        return proposed(member, command instanceof MetaCommand.Once once ? once.with(complete) : complete)
+                place.id(), place.config(), peers, stream.replicas().revision(), target, apart);
+        return proposed(member, command instanceof MetaCommand.Deduplicated once ? once.with(complete) : complete)
                 .thenCompose(response -> isOvertaken(response) ? stillMoving() : now(response));
     }
 
-    /** Why a node can't carry what it would get: one more group, or so many more streams. */
+    /** The rejection if a node can't take the additional load: one more group, or {@code streams} more streams. */
     private Optional<Rejected> refuseLoad(List<PeerId> gettingGroup, List<PeerId> gettingStreams, int streams) {
         NodeLoads loads = new NodeLoads(image());
         return loads.refuseStreams(gettingStreams, streams).or(() -> loads.refuseGroup(gettingGroup));
@@ -313,31 +315,32 @@ final class CommandIntake {
                 Reason.NOT_HOSTED, "other streams may be taking the room that this one asks for", self.get()));
     }
 
-    private static boolean isDone(Group<MetaCommand, MetaReply> member, MetaCommand.Once command) {
+    private static boolean isDone(Group<MetaCommand, MetaReply> member, MetaCommand.Deduplicated command) {
         try (View view = member.localView()) {
             return MetaTables.wasDone(view, command);
         }
     }
 
-    /** Whether apply found other replicas than those that the peers were chosen for. */
+    /** Whether apply found that the replicas had changed since the peers were chosen. */
     private static boolean isOvertaken(MetaResponse response) {
         return response instanceof MetaResponse.Replied replied
                 && replied.reply().isRefusedWith(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 
-    private CompletableFuture<MetaResponse> noPeers(StreamAssignment stream, StreamConfig config, Move.Wish wish) {
+    private CompletableFuture<MetaResponse> noPeers(
+            StreamAssignment stream, StreamConfig config, Move.MoveTarget target) {
         boolean isOneFreeSoon = stream.replicas().recovery().entrySet().stream()
-                .anyMatch(peer -> peer.getValue() == Replicas.Recovery.RETIRED
+                .anyMatch(peer -> peer.getValue() == Replicas.Phase.RETIRED
                         && live().contains(peer.getKey().node()));
         if (isOneFreeSoon) {
             return stillMoving();
         }
-        if (wish.leaving().isEmpty()) {
+        if (target.leaving().isEmpty()) {
             return mayGather(config) ? notYet(config) : refusal(tooFewNodes(config));
         }
         return refusal(
-                wish.cause() == Move.Cause.RELOCATION
-                        ? tooFewNodes(config.withPlacement(config.placement().and(wish.tags())))
+                target.cause() == Move.Cause.RELOCATION
+                        ? tooFewNodes(config.withPlacement(config.placement().and(target.tags())))
                         : JetStreamApiError.PEER_REMAP.rejected());
     }
 
@@ -359,7 +362,7 @@ final class CommandIntake {
         return image().stream(id);
     }
 
-    /** What to answer instead of taking the node in; empty where it may enter. */
+    /** The response that refuses the node; empty if the node may join. */
     private Optional<MetaResponse> takenIn(Group<MetaCommand, MetaReply> member, NodeEntry node) {
         PeerId owner = Takeover.ownerBefore(image(), node);
         if (owner == null) {
@@ -382,14 +385,14 @@ final class CommandIntake {
                                 + " nats server cluster peer-remove " + node.name()))));
     }
 
-    /** Whether the meta group's member there has answered this leader within the last seconds. */
+    /** Whether that node's meta group member has answered this leader within the last few seconds. */
     private static boolean hasAnswered(Group<MetaCommand, MetaReply> member, PeerId node) {
         return member.status().members().stream()
                 .anyMatch(one ->
                         one.peer().id().equals(node) && one.activeNanos() >= 0 && one.activeNanos() < ALIVE_NANOS);
     }
 
-    /** Every node acts on a change, and its answer waits for their images: they shall know at once. */
+    /** Broadcasts the commit at once, because every node acts on a change and the reply waits for their images. */
     private static CompletableFuture<MetaResponse> proposed(Group<MetaCommand, MetaReply> member, MetaCommand command) {
         return member.propose(command).thenApply(reply -> {
             if (reply.revision() > 0) {
@@ -406,8 +409,8 @@ final class CommandIntake {
     }
 
     /**
-     * Whether nodes that the stream needs may still come: some of the cluster are away, others have a link and no entry yet,
-     * or the cluster has only just changed. Then the lack of nodes is no final answer.
+     * Whether the nodes that the stream needs may still appear: some cluster nodes are down, others are linked but not
+     * registered yet, or the cluster has just changed. In that case the lack of nodes is a retryable error.
      */
     private boolean mayGather(StreamConfig config) {
         if (mode == MetaGroup.Mode.STANDALONE || isHindered(config)) {
@@ -418,7 +421,7 @@ final class CommandIntake {
         return gathering.isOpen() || known.size() >= config.replicas();
     }
 
-    /** Whether there are enough nodes, and too few of them may carry the stream. */
+    /** Whether the cluster has enough nodes, but too few of them are eligible for the stream. */
     private boolean isHindered(StreamConfig config) {
         return config.replicas() <= image().nodes().size()
                 && Placement.suitable(image(), heeded(config), policy) < config.replicas();
@@ -434,7 +437,7 @@ final class CommandIntake {
                 "no suitable peers for placement" + Placement.obstacles(image(), config, policy));
     }
 
-    /** A node on its own carries every stream, wherever that asks to be. */
+    /** A standalone node hosts every stream, regardless of its placement constraints. */
     private StreamConfig heeded(StreamConfig config) {
         return mode == MetaGroup.Mode.STANDALONE ? config.withPlacement(StreamPlacement.ANYWHERE) : config;
     }

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A stream that had what a command took over, or that it deleted.
+ * A stream that a command deleted, or that previously owned a name or subject which the command took over.
  *
- * @param lostAt the revision of the last update that took it from a stream that lives; 0 for a deleted one
+ * @param lostAt for a live stream, the revision of the last update that released the subject; 0 for a deleted stream
  */
 record FormerOwner(StreamId id, long lostAt) {
-    /** The former owners of what an accepted command took over, as the image shows them. */
+    /** The former owners for an accepted command, according to the image. */
     static List<FormerOwner> all(MetaImage image, MetaCommand accepted, MetaReply reply) {
         MetaCommand command = accepted.unwrapped();
         if (command instanceof MetaCommand.DeleteStream delete) {
@@ -27,7 +27,7 @@ record FormerOwner(StreamId id, long lostAt) {
                     .toList();
         }
         if (command instanceof MetaCommand.CreateStream create) {
-            // The stream itself may be gone by now: it took nothing over from itself.
+            // The stream itself may be deleted by now, but it took nothing over from itself.
             return of(image, Holding.of(create.account(), create.config())).stream()
                     .filter(owner -> !owner.id().equals(create.id()))
                     .toList();
@@ -48,7 +48,7 @@ record FormerOwner(StreamId id, long lostAt) {
             }
         }
         for (StreamAssignment stream : image.streams().unsettled()) {
-            stream.givenUp().stream()
+            stream.released().stream()
                     .filter(loss -> !stream.config().name().equals(taken.name()))
                     .filter(loss ->
                             new Holding(stream.account(), stream.config().name(), loss.subjects()).overlaps(taken))
@@ -58,13 +58,13 @@ record FormerOwner(StreamId id, long lostAt) {
         return owners;
     }
 
-    /** Whether it may acknowledge something of what it lost, as far as the image knows. */
+    /** Whether, according to the image, the stream may still acknowledge messages for the name or subjects it lost. */
     boolean mayStillTake(MetaImage image) {
         Tombstone tombstone = image.tombstones().get(id);
         return tombstone != null
                 ? !tombstone.isStopped()
                 : image.stream(id).stream()
-                        .flatMap(stream -> stream.givenUp().stream())
+                        .flatMap(stream -> stream.released().stream())
                         .anyMatch(loss -> loss.revision() <= lostAt);
     }
 }

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The newest image, who watches it, and who waits for one. All but {@link #image()} belongs to the meta thread. */
+/**
+ * Holds the newest meta image and notifies its watchers and waiters. Everything except {@link #image()} is owned by the
+ * meta thread.
+ */
 final class ImageFeed {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFeed.class);
 
@@ -35,7 +38,7 @@ final class ImageFeed {
         });
     }
 
-    /** Any thread; images that come late are dropped. */
+    /** Any thread; images that aren't newer than the current one are dropped. */
     void publish(MetaImage next) {
         thread.execute(() -> {
             if (next.revision() > image.revision()) {
@@ -44,17 +47,23 @@ final class ImageFeed {
         });
     }
 
-    /** Any thread: forgets everything, because another cluster's images follow. */
+    /** Any thread. Resets to the empty image, because another cluster's images follow. */
     void reset() {
         thread.execute(() -> accept(MetaImage.EMPTY));
     }
 
-    /** Any thread. Completes on the meta thread once the image has the revision; whoever gives up cancels it. */
+    /**
+     * Any thread. Completes on the meta thread once the image has the revision; a caller that stops waiting cancels the
+     * future.
+     */
     CompletableFuture<Long> reaches(long revision) {
         return shows(next -> next.revision() >= revision).thenApply(MetaImage::revision);
     }
 
-    /** Any thread. Completes on the meta thread once the image is like that; whoever gives up cancels it. */
+    /**
+     * Any thread. Completes on the meta thread once the image meets the condition; a caller that stops waiting cancels
+     * the future.
+     */
     CompletableFuture<MetaImage> shows(Predicate<MetaImage> condition) {
         CompletableFuture<MetaImage> shown = new CompletableFuture<>();
         thread.execute(() -> {

@@ -10,9 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Planned changes of a group's leader: this node's services first record what the next leader should know. Any thread. */
+/**
+ * Performs planned leadership transfers. Before each, this node's services record the state that the next leader needs.
+ * Thread-safe.
+ */
 public final class LeadershipTransfers {
-    /** Services rest for some seconds once they have retired: attempts that keep failing must not make that for ever. */
+    /**
+     * After a failed transfer, the preparation is skipped for this long. It pauses the services for some seconds, so
+     * repeated failures would pause them forever.
+     */
     private static final long SPARED_SECONDS = 30;
 
     private final BiFunction<GroupId, PeerId, CompletableFuture<Void>> transfer;
@@ -27,12 +33,12 @@ public final class LeadershipTransfers {
         this.thread = thread;
     }
 
-    /** Sets what each hand-over waits for; it has to end by itself. */
+    /** Sets the preparation that each transfer waits for; it needs its own timeout. */
     public void retireBy(Function<GroupId, CompletableFuture<?>> retire) {
         retirement = retire;
     }
 
-    /** Has the successor lead a group that this node leads. */
+    /** Transfers the leadership of a group that this node leads to the successor. */
     public CompletableFuture<Void> begin(GroupId group, PeerId successor) {
         if (spared.contains(group)) {
             return transfer.apply(group, successor);

@@ -25,7 +25,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Turns what clients ask for by name into commands, which this node's member brings to the meta group. Any thread. */
+/**
+ * Turns clients' requests, which use names, into commands, and submits them through this node's meta group member.
+ * Thread-safe.
+ */
 final class MetaChanges implements MetaClient {
     private final MetaGroup member;
     private final RandomGenerator random;
@@ -70,13 +73,13 @@ final class MetaChanges implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
-        return onStream(account, stream, found -> move(found.id(), wish));
+    public CompletableFuture<MetaReply> move(String account, String stream, Move.MoveTarget target) {
+        return onStream(account, stream, found -> move(found.id(), target));
     }
 
     @Override
-    public CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish) {
-        return member.submit(once(randomId(), new MetaCommand.PlaceStream(stream, null, wish)));
+    public CompletableFuture<MetaReply> move(StreamId stream, Move.MoveTarget target) {
+        return member.submit(once(randomId(), new MetaCommand.PlaceStream(stream, null, target)));
     }
 
     @Override
@@ -115,7 +118,7 @@ final class MetaChanges implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> deleteStream(StreamId stream) {
-        // Once, so that a repeated submission gets the first one's answer instead of "not found".
+        // Wrapped in Once, so that a retry gets the first reply instead of "not found".
         return member.submit(once(randomId(), new MetaCommand.DeleteStream(stream)));
     }
 
@@ -163,7 +166,10 @@ final class MetaChanges implements MetaClient {
         return resolved(() -> image().stream(account, name), JetStreamApiError.STREAM_NOT_FOUND, step);
     }
 
-    /** Takes the step with what the image shows under a name. An image that shows nothing is brought up to date first. */
+    /**
+     * Resolves a name in the image and runs the step with the result. If the name isn't found, the image catches up
+     * first.
+     */
     private <T> CompletableFuture<MetaReply> resolved(
             Supplier<Optional<T>> lookup, JetStreamApiError missing, Function<T, CompletableFuture<MetaReply>> step) {
         return lookup.get()
@@ -172,9 +178,9 @@ final class MetaChanges implements MetaClient {
                         caughtUp().thenCompose(ignored -> lookup.get().map(step).orElseGet(() -> refused(missing))));
     }
 
-    /** For a command that would do something else if it came again later. */
+    /** Wraps a command that isn't idempotent, so that it is applied only once. */
     private MetaCommand once(String id, MetaCommand command) {
-        return new MetaCommand.Once(id, image().revision(), command);
+        return new MetaCommand.Deduplicated(id, image().revision(), command);
     }
 
     private String randomId() {

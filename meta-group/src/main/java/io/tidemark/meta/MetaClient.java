@@ -13,47 +13,51 @@ import io.tidemark.stream.model.config.StreamConfig;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How to change what should exist, from any node. Futures fail with {@link io.tidemark.raft.UnavailableException} when the
- * deadline passes without a leader, or before the former owners of what was taken over have lost it; a {@link MetaReply}
- * comes after this node's image has the change's revision, and after the other connected nodes have it or a short bound has
- * passed.
+ * Changes the cluster's desired state, from any node. Futures fail with {@link io.tidemark.raft.UnavailableException}
+ * if the deadline passes without a leader, or before the former owners of a name or subject have lost it. A {@link
+ * MetaReply} is returned after this node's image has the change's revision, and after the other connected nodes have it
+ * or a short timeout has passed.
  *
- * <p>A name is resolved once: a change never goes on to a stream or a consumer that has taken the name meanwhile. Names are
- * for what a client has just asked for. A caller that has chosen its stream earlier names the id.
+ * <p>A name is resolved once, so a change is never applied to another stream or consumer that has taken the name in the
+ * meantime. Use names for a request that a client has just made. A caller that selected its stream earlier passes the
+ * id.
  */
 public interface MetaClient {
-    /** The newest picture that this node has. */
+    /** The newest image on this node. */
     MetaImage image();
 
-    /** True once the picture was as new as the leader's since this node's start. */
+    /** True once the image has caught up with the leader's at least once since this node started. */
     boolean isCurrent();
 
-    /** Completes, with its revision, once the picture is as new as the leader's was after the call. */
+    /**
+     * Completes with the image's revision once the image is at least as new as the leader's was at some point after the
+     * call.
+     */
     CompletableFuture<Long> caughtUp();
 
-    /** Places and creates. The config is complete and validated on its own. */
+    /** Places and creates a stream. The config must be complete and already validated in isolation. */
     CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams);
 
-    /** Checks the change against what is there, and applies it. */
+    /** Validates the change against the current state, and applies it. */
     CompletableFuture<MetaReply> updateStream(String account, StreamConfig config);
 
     CompletableFuture<MetaReply> updateStream(StreamId stream, StreamConfig config);
 
-    /** Has other nodes carry the stream; answered once that has begun. */
-    CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish);
+    /** Moves the stream to other nodes; the reply comes once the move has started. */
+    CompletableFuture<MetaReply> move(String account, String stream, Move.MoveTarget target);
 
-    CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish);
+    CompletableFuture<MetaReply> move(StreamId stream, Move.MoveTarget target);
 
     /** See {@link MetaCommand.CancelMove}. */
     CompletableFuture<MetaReply> cancelMove(String account, String stream);
 
-    /** Has a group's leader hand over its lead. */
+    /** Makes a group's leader transfer its leadership. */
     CompletableFuture<MetaReply> stepDown(GroupId group, PeerId leader, Successor wanted);
 
     /** The same for the meta group. */
     CompletableFuture<MetaReply> stepDown(Successor wanted);
 
-    /** Takes a node out of the cluster for ever, with its store. */
+    /** Permanently removes a node and its store from the cluster. */
     CompletableFuture<MetaReply> removeNode(PeerId node);
 
     CompletableFuture<MetaReply> deleteStream(String account, String stream);
@@ -68,7 +72,7 @@ public interface MetaClient {
             int maxConsumers,
             long seenRevision);
 
-    /** As above, whatever the consumer of that name was. */
+    /** As above, regardless of the revision of an existing consumer with that name. */
     CompletableFuture<MetaReply> putConsumer(
             String account,
             String stream,

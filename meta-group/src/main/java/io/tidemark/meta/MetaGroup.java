@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's member of the meta group, and its way to the group's leader. Public methods may be called from
- * any thread; callbacks come on the meta thread, a single one that whoever builds the node gives.
+ * This node's member of the meta group, which also forwards requests to the group's leader. Public methods may be
+ * called from any thread. Callbacks run on the meta thread, a single thread that is passed to the constructor.
  */
 public final class MetaGroup {
     private static final Logger LOG = LoggerFactory.getLogger(MetaGroup.class);
@@ -60,7 +60,7 @@ public final class MetaGroup {
     private volatile @Nullable Group<MetaCommand, MetaReply> group;
     private volatile boolean current;
 
-    /** How the node was configured: decides what an impossible number of replicas is called. */
+    /** How the node is configured; determines the error for an impossible number of replicas. */
     public enum Mode {
         STANDALONE,
         CLUSTERED
@@ -87,15 +87,15 @@ public final class MetaGroup {
         feed.watch(image -> gathering.nodesAre(image.nodes().keySet()));
     }
 
-    /** The meta group's id in the cluster of that id. */
+    /** The id of the meta group in the given cluster. */
     public static GroupId groupId(String clusterId) {
         return new GroupId(UUID.fromString(clusterId));
     }
 
     /**
-     * Runs this node's member; complete when the image of what it holds is published.
+     * Starts this node's member. Completes when the image of its stored state is published.
      *
-     * @param initialMembers the first members where the group is being formed; empty for one that exists
+     * @param initialMembers the first members if the group is being bootstrapped; empty for an existing group
      */
     public CompletableFuture<Void> start(GroupId id, List<Peer> initialMembers) {
         MetaStateMachine machine = new MetaStateMachine();
@@ -108,7 +108,7 @@ public final class MetaGroup {
                         thread);
     }
 
-    /** Destroys this node's member and all that it says; for a cluster that gives way to another. */
+    /** Destroys this node's member and resets the image, when this cluster is abandoned in favour of another. */
     public CompletableFuture<Void> abandon(GroupId id) {
         group = null;
         current = false;
@@ -117,10 +117,11 @@ public final class MetaGroup {
     }
 
     /**
-     * Gives this node's damaged member up, so that an empty one can be started and filled. Its data is dropped only once a
-     * majority of the others has taken it out: before, they may count on what it has acknowledged.
+     * Discards this node's corrupt member, so that an empty one can be started and caught up by snapshot. Its data is
+     * dropped only after a majority of the others has removed it from the group; until then they may rely on the
+     * entries it has acknowledged.
      *
-     * @return the revision that the group had then
+     * @return the group's revision at that point
      */
     public CompletableFuture<Long> giveUp(GroupId id, Supplier<List<PeerId>> others) {
         return new Submission(new MetaRequest.Dismiss(self()), this, link, thread, others)
@@ -142,13 +143,13 @@ public final class MetaGroup {
         return member != null && member.leadership().isLeader();
     }
 
-    /** Null where none is known. */
+    /** Null if no leader is known. */
     public @Nullable PeerId leader() {
         Group<MetaCommand, MetaReply> member = group;
         return member == null ? null : member.leadership().leader();
     }
 
-    /** Any thread: why this member of the cluster doesn't link to the node; empty where it does. */
+    /** The reason why this node refuses a link to the given node; empty if it accepts. Any thread. */
     public Optional<String> refuseLink(PeerId node) {
         Group<MetaCommand, MetaReply> member = group;
         if (member == null) {
@@ -163,7 +164,7 @@ public final class MetaGroup {
         }
     }
 
-    /** True where a stream was ever created, as far as this member knows. */
+    /** True if a stream was ever created, as far as this member knows. */
     public boolean everHeldStream() {
         Group<MetaCommand, MetaReply> member = group;
         if (member == null) {
@@ -179,33 +180,33 @@ public final class MetaGroup {
         thread.execute(() -> leadershipWatchers.add(changed));
     }
 
-    /** Answers another node's member; what {@link MetaLink#call} brings. */
+    /** Handles a request from another node's member, sent with {@link MetaLink#call}. */
     public CompletableFuture<Bytes> handle(Bytes request) {
         return answer(CallCodec.decodeRequest(request)).thenApply(CallCodec::encode);
     }
 
-    /** Brings the command to the leader; the reply comes as {@link MetaClient} says. */
+    /** Submits the command to the leader; the reply has the guarantees described in {@link MetaClient}. */
     public CompletableFuture<MetaReply> submit(MetaCommand command) {
         return submit(command, this::connectedPeers);
     }
 
-    /** The same for a node that isn't in the image yet, and knows from elsewhere whom to ask. */
+    /** The same for a node that isn't in the image yet; {@code others} supplies the peers to contact. */
     public CompletableFuture<MetaReply> submit(MetaCommand command, Supplier<List<PeerId>> others) {
         Submission submission =
                 new Submission(new MetaRequest.Propose(command, self().node()), this, link, thread, others);
         return submission
                 .start()
-                .thenApply(response -> judge(command, ((MetaResponse.Replied) response).reply(), submission))
+                .thenApply(response -> validate(command, ((MetaResponse.Replied) response).reply(), submission))
                 .thenCompose(arrival::seen)
                 .thenCompose(reply -> arrival.formerOwnersStopped(command, reply));
     }
 
-    /** As the leader, this node holds accounts to these budgets from now on. */
-    public void judgeAccountsBy(AccountBudgets budgets) {
+    /** Sets the account budgets that this node enforces when it is the leader. */
+    public void setAccountBudgets(AccountBudgets budgets) {
         intake.claims.judgeBy(budgets);
     }
 
-    /** Changes by name, for the API. */
+    /** The client for changes by name, used by the API. */
     public MetaClient client() {
         return client;
     }
@@ -215,12 +216,12 @@ public final class MetaGroup {
         return feed.image();
     }
 
-    /** Calls {@code listener} with each new image, in order, on one thread; at once with the present one. */
+    /** Calls {@code listener} with the current image and then with each new one, in order, on one thread. */
     public void watch(Consumer<MetaImage> listener) {
         feed.watch(listener);
     }
 
-    /** What this node's member says to a request, its own node's or another's. */
+    /** Handles a request to this node's member, local or remote. */
     CompletableFuture<MetaResponse> answer(MetaRequest request) {
         if (request instanceof MetaRequest.AwaitRevision await) {
             return arrival.awaitRevision(await.revision());
@@ -247,14 +248,14 @@ public final class MetaGroup {
         return answer.exceptionally(MetaGroup::refusal);
     }
 
-    /** Asks the member of one node, which may be this one, once. */
+    /** Sends the request to one node's member, which may be the local one, without retries. */
     CompletableFuture<MetaResponse> ask(PeerId node, MetaRequest request) {
         return node.equals(self())
                 ? answer(request)
                 : link.call(node, CallCodec.encode(request)).thenApply(CallCodec::decodeResponse);
     }
 
-    /** The exception's refusal; null where it is another kind of failure. */
+    /** The {@code UnavailableException} that caused the failure; null for any other kind of failure. */
     static @Nullable UnavailableException unavailable(Throwable failure) {
         return UnavailableException.causeOf(failure) instanceof UnavailableException unavailable ? unavailable : null;
     }
@@ -267,7 +268,10 @@ public final class MetaGroup {
         return policy;
     }
 
-    /** The peer stays out until it has an empty member: only one that answers is taken in again. */
+    /**
+     * Removes the peer from the group. It stays out until it runs an empty member, because only a member that answers
+     * is added again.
+     */
     private CompletableFuture<MetaResponse> dismiss(Group<MetaCommand, MetaReply> member, PeerId peer) {
         List<Peer> members = host.committedMembers(member.id()).orElse(List.of());
         if (members.isEmpty() || peer.equals(self())) {
@@ -295,8 +299,8 @@ public final class MetaGroup {
         return new MetaResponse.Unavailable(refusal.reason(), String.valueOf(refusal.getMessage()), refusal.leader());
     }
 
-    /** A delete that finds nothing after an attempt with an unknown outcome was done by that attempt. */
-    private MetaReply judge(MetaCommand command, MetaReply reply, Submission submission) {
+    /** If a delete finds nothing after an attempt with an unknown outcome, that attempt succeeded. */
+    private MetaReply validate(MetaCommand command, MetaReply reply, Submission submission) {
         boolean deletes = Set.of(MetaCommand.Kind.DELETE_STREAM, MetaCommand.Kind.DELETE_CONSUMER)
                 .contains(command.unwrapped().kind());
         return deletes
@@ -346,7 +350,7 @@ public final class MetaGroup {
         thread.execute(() -> leadershipWatchers.forEach(Runnable::run));
     }
 
-    /** Hands over to the meta thread what the group's threads tell. */
+    /** Passes events from the group's threads to the meta thread. */
     private final class Listener implements GroupListener<MetaReply, MetaEffect> {
         private final MetaStateMachine machine;
 

@@ -5,17 +5,17 @@ import io.tidemark.storage.Bytes;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** How a call reaches the meta group's member on another node; the gateway's route implements it. */
+/** Carries a call to the meta group's member on another node; implemented by the client front end's routes. */
 public interface MetaLink {
-    /** Brings an encoded request to the node's {@code MetaGroup.handle} and its answer back. */
+    /** Sends an encoded request to the node's {@code MetaGroup.handle} and returns the response. */
     CompletableFuture<Bytes> call(PeerId node, Bytes request);
 
-    /** The nodes that a link is up to, by name. */
+    /** The names of the nodes to which a link is up. */
     Set<String> connected();
 
-    /** Whether the node, with this very store, was heard of within the last seconds. */
+    /** Whether the node, with this exact store, was heard from within the last few seconds. */
     boolean isAlive(PeerId node);
 
-    /** The connected nodes with a store: they belong to the meta group or are about to. */
+    /** The connected nodes that have a store, and so belong to the meta group or are about to join it. */
     Set<String> storing();
 }

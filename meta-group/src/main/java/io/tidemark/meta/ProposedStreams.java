@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The configs of creates, updates and moves that the meta group's leader has taken, until its image shows them. Guarded by its owner. */
+/**
+ * The configs of the creates, updates and moves that the meta leader has proposed but that its image doesn't show yet.
+ * Guarded by its owner.
+ */
 final class ProposedStreams {
     private final List<InFlight> inFlight = new ArrayList<>();
 
     private record InFlight(String account, StreamConfig config, CompletableFuture<MetaResponse> answer) {
-        /** Whether it was refused or failed, or the image shows it. */
+        /** Whether the proposal was rejected, has failed, or is visible in the image. */
         private boolean isOver(MetaImage image) {
             if (!answer.isDone() || answer.isCompletedExceptionally()) {
                 return answer.isDone();
@@ -22,7 +25,7 @@ final class ProposedStreams {
         }
     }
 
-    /** Returns the answer. */
+    /** Returns {@code answer}. */
     CompletableFuture<MetaResponse> add(String account, StreamConfig config, CompletableFuture<MetaResponse> answer) {
         inFlight.add(new InFlight(account, config, answer));
         return answer;

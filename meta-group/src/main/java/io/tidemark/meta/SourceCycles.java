@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses streams whose messages would come back to them through others: those that exist, and those that are on their way into
- * the log. In the log itself stand entries of builds that let such streams in. Any thread.
+ * Rejects a stream whose mirror or sources would form a cycle with existing or proposed streams. The check runs before
+ * the proposal, because logs hold entries from builds that accepted such streams. Thread-safe.
  */
 final class SourceCycles {
     private final Supplier<MetaImage> images;
@@ -25,7 +25,7 @@ final class SourceCycles {
         this.images = images;
     }
 
-    /** Runs the proposal of a stream with this config, or answers why not. */
+    /** Runs the proposal of a stream with this config, or returns the rejection. */
     CompletableFuture<MetaResponse> propose(
             String account, StreamConfig config, Supplier<CompletableFuture<MetaResponse>> proposal) {
         return config.origins().isEmpty() ? proposal.get() : proposeCopy(account, config, proposal);

@@ -14,7 +14,7 @@ import io.tidemark.raft.UnavailableException.Reason;
 import io.tidemark.stream.model.JetStreamApiError;
 import java.util.concurrent.CompletableFuture;
 
-/** Hands the lead of a group over where an operator asks for it. Refusals are worded as those of nats-server. */
+/** Transfers a group's leadership at an operator's request. Errors are worded as in nats-server. */
 final class StepDowns {
     private StepDowns() {}
 

@@ -14,12 +14,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on its way to the meta group's leader, wherever that is: offered to this node's member, to who is said to
- * lead, to the others in turn, until it is answered or the deadline passes. Owned by the meta thread.
+ * Delivers one request to the meta leader. It tries this node's member, the reported leader, and the other members in
+ * turn, until the request is answered or the deadline passes. Owned by the meta thread.
  *
- * <p>A copy of what was offered may come long after the answer. So every command is harmless when it comes again: because it
- * names the id or the revision that it is about, because whoever sent it puts right what a late copy does (a node's entry), or
- * as a {@link io.tidemark.meta.command.MetaCommand.Once}.
+ * <p>A duplicate of the request may arrive long after the answer. So every command must be harmless when repeated: it
+ * names the id or revision that it applies to, or its sender corrects the effect of a late duplicate (a node's entry),
+ * or it is wrapped in a {@link io.tidemark.meta.command.MetaCommand.Deduplicated}.
  */
 final class Submission {
     private static final long DEADLINE_MILLIS = 5_000;
@@ -50,7 +50,10 @@ final class Submission {
         this.others = others;
     }
 
-    /** Completes on the meta thread, never with {@link MetaResponse.Unavailable}: that is an exception here. */
+    /**
+     * Completes on the meta thread. {@link MetaResponse.Unavailable} is never the result; it is turned into an
+     * exception.
+     */
     CompletableFuture<MetaResponse> start() {
         thread.execute(() -> {
             thread.schedule(this::expire, DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
@@ -59,7 +62,7 @@ final class Submission {
         return answer;
     }
 
-    /** True where an attempt before the one that was answered may have been committed. */
+    /** True if an attempt before the answered one may have been committed. */
     boolean outcomeUnknown() {
         return outcomeUnknown;
     }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a change that takes something over is answered. The former owners' replicas live on other nodes, played here. */
+/**
+ * Tests when a change that takes over a name or subject is answered. The former owners' replicas are on other nodes,
+ * which the test simulates.
+ */
 class FormerOwnersTest {
     private static final long TIMEOUT_SECONDS = 60;
 
@@ -78,23 +81,23 @@ class FormerOwnersTest {
     }
 
     @Test
-    void aSubjectThatWasGivenUpIsTakenOverOnceItsLogHasAppliedThat() throws Exception {
-        long givenUp = givenUp(1, stream("A", "a", "orders.*"), stream("A", "a"));
+    void aReleasedSubjectIsTakenOverOnceTheLogHasAppliedTheRelease() throws Exception {
+        long released = released(1, stream("A", "a", "orders.*"), stream("A", "a"));
 
-        waitsUntilApplied(creating(stream("B", "orders.eu")), 1, givenUp);
+        waitsUntilApplied(creating(stream("B", "orders.eu")), 1, released);
     }
 
     @Test
-    void aSubjectThatWasGivenUpIsTakenOverByAnUpdateOnceItsLogHasAppliedThat() throws Exception {
+    void aReleasedSubjectIsTakenOverByAnUpdateOnceTheLogHasAppliedTheRelease() throws Exception {
         answer(creating(stream("B", "b")));
-        long givenUp = givenUp(1, stream("A", "a", "orders.*"), stream("A", "a"));
+        long released = released(1, stream("A", "a", "orders.*"), stream("A", "a"));
 
-        waitsUntilApplied(node.meta().client().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1, givenUp);
+        waitsUntilApplied(node.meta().client().updateStream(ACCOUNT, stream("B", "b", "orders.>")), 1, released);
     }
 
     @Test
-    void theLastLossOfWhatIsTakenOverCounts() throws Exception {
-        long first = givenUp(1, stream("A", "a", "b", "c"), stream("A", "a", "c"));
+    void aTakeoverWaitsForTheLatestReleaseOfTheSubject() throws Exception {
+        long first = released(1, stream("A", "a", "b", "c"), stream("A", "a", "c"));
         long last = revision(answer(node.meta().client().updateStream(ACCOUNT, stream("A", "a"))));
         CompletableFuture<MetaReply> created = creating(stream("B", "b", "c"));
 
@@ -103,14 +106,14 @@ class FormerOwnersTest {
     }
 
     @Test
-    void aStreamThatIsDeletedBeforeItsLogHasAppliedTheLossIsWaitedForAsDeleted() throws Exception {
-        long givenUp = givenUp(1, stream("A", "a", "b"), stream("A", "a"));
+    void aStreamThatIsDeletedBeforeItsLogHasAppliedTheReleaseIsWaitedForAsDeleted() throws Exception {
+        long released = released(1, stream("A", "a", "b"), stream("A", "a"));
         CompletableFuture<MetaReply> before = creating(stream("B", "b"));
         shown("B");
         bury(1, "A");
         CompletableFuture<MetaReply> repeated = creating(stream("B", "b"));
 
-        applied(1, givenUp);
+        applied(1, released);
         assertThat(before).isNotDone();
         waitsUntilStopped(repeated, 1);
 
@@ -118,16 +121,16 @@ class FormerOwnersTest {
     }
 
     @Test
-    void whatAStreamGaveUpItTakesBackAtOnce() throws Exception {
-        givenUp(1, stream("A", "a", "b"), stream("A", "a"));
+    void aStreamTakesBackItsOwnReleasedSubjectAtOnce() throws Exception {
+        released(1, stream("A", "a", "b"), stream("A", "a"));
 
         assertThat(answer(node.meta().client().updateStream(ACCOUNT, stream("A", "a", "b"))))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
     @Test
-    void whatAnotherStreamKeptOrAnotherAccountGaveUpDoesNotMatter() throws Exception {
-        givenUp(1, stream("A", "a", "b"), stream("A", "a"));
+    void unrelatedReleasesAndThoseOfOtherAccountsCauseNoWait() throws Exception {
+        released(1, stream("A", "a", "b"), stream("A", "a"));
 
         assertThat(answer(creating(stream("B", "other")))).isInstanceOf(MetaReply.Put.class);
         assertThat(answer(node.meta().client().createStream("OTHER", stream("B", "b"), -1)))
@@ -160,7 +163,7 @@ class FormerOwnersTest {
 
     @Test
     void aRepeatedCreateDoesNotWaitForItsOwnStreamThatIsGone() throws Exception {
-        MetaCommand create = new MetaCommand.Once(
+        MetaCommand create = new MetaCommand.Deduplicated(
                 "create", node.meta().image().revision(), Samples.createStream(1, stream("A", "a"), "n2", "n3", "n4"));
         MetaReply created = answer(node.meta().submit(create));
         bury(1, "A");
@@ -170,7 +173,7 @@ class FormerOwnersTest {
     }
 
     @Test
-    void aRemovedNodeHasStopped() throws Exception {
+    void aRemovedNodeCountsAsStopped() throws Exception {
         buried(1, stream("A", "a"));
         CompletableFuture<MetaReply> created = creating(stream("A", "a"));
 
@@ -181,7 +184,7 @@ class FormerOwnersTest {
     }
 
     @Test
-    void aStreamBesideADeletedOneDoesNotWait() throws Exception {
+    void aStreamThatDoesNotOverlapADeletedOneDoesNotWait() throws Exception {
         buried(1, stream("A", "a"));
 
         assertThat(answer(creating(stream("B", "b")))).isInstanceOf(MetaReply.Put.class);
@@ -219,13 +222,13 @@ class FormerOwnersTest {
                 .isInstanceOf(MetaReply.Put.class);
     }
 
-    /** Updated, and no log has applied that yet: the revision of the update. */
-    private long givenUp(int number, StreamConfig from, StreamConfig to) throws Exception {
+    /** Updates a stream without its log applying the update. Returns the update's revision. */
+    private long released(int number, StreamConfig from, StreamConfig to) throws Exception {
         create(number, from);
         return revision(answer(node.meta().client().updateStream(ACCOUNT, to)));
     }
 
-    /** Deleted, and running on all its nodes still. */
+    /** Deletes a stream that keeps running on all its nodes. */
     private void buried(int number, StreamConfig config) throws Exception {
         create(number, config);
         bury(number, config.name());
@@ -252,10 +255,10 @@ class FormerOwnersTest {
         shown.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** One of three is no majority, two are. */
+    /** One of three isn't a majority; two are. */
     private void waitsUntilStopped(CompletableFuture<MetaReply> changed, int formerOwner) throws Exception {
         report(formerOwner, peer("n4"));
-        // What is submitted later and waits for nothing is answered: what was submitted before would have been.
+        // A later command that waits for nothing is answered, so the earlier one would have been by now.
         answer(creating(stream("LATER", "later")));
         assertThat(changed).isNotDone();
 
@@ -264,7 +267,7 @@ class FormerOwnersTest {
         assertThat(answer(changed)).isNotInstanceOf(MetaReply.Refused.class);
     }
 
-    /** What was wanted before isn't enough. */
+    /** Applying an earlier revision isn't enough. */
     private void waitsUntilApplied(CompletableFuture<MetaReply> changed, int formerOwner, long revision)
             throws Exception {
         applied(formerOwner, revision - 1);

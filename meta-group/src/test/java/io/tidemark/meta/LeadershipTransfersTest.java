@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LeadershipTransfersTest {
     @Test
-    void servicesRetireBeforeATransferButNotAgainAfterOneThatFailed() {
+    void servicesPrepareBeforeATransferButNotAgainAfterOneThatFailed() {
         ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
         List<String> steps = new ArrayList<>();
         CompletableFuture<Void> retired = new CompletableFuture<>();

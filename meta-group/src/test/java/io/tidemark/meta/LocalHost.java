@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Groups of one in memory; the store outlives the host. */
+/** A host of single-member groups in memory; the store outlives the host. */
 public final class LocalHost implements GroupHost {
     private final PeerId self;
     private final MemoryStore store;
@@ -31,12 +31,12 @@ public final class LocalHost implements GroupHost {
         this.store = store;
     }
 
-    /** What was destroyed, in order. */
+    /** The destroyed groups, in order. */
     public synchronized List<GroupId> destroyed() {
         return List.copyOf(destroyed);
     }
 
-    /** The member of that id, for a test that plays elections. */
+    /** The member with that id, for tests that simulate elections. */
     public synchronized LocalGroup<?, ?, ?> local(GroupId id) {
         return Optional.ofNullable(running.get(id.toString())).orElseThrow();
     }

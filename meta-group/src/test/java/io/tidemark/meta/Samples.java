@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Nodes, configs and commands for tests, each told apart by what the test says. */
+/** Sample nodes, configs and commands for tests, which differ only in the arguments that the test passes. */
 public final class Samples {
     public static final String ACCOUNT = "$G";
 

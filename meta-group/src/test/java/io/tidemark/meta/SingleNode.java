@@ -35,7 +35,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** A node without a cluster: its meta group, membership and reconciler on groups of one. */
+/** A standalone node: its meta group, membership and reconciler, on single-member groups. */
 public final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -74,7 +74,7 @@ public final class SingleNode implements MetaLink, Neighbours, StreamHosting, Au
         return joined;
     }
 
-    /** What the reconciler did, in order. */
+    /** The reconciler's actions, in order. */
     BlockingQueue<String> events() {
         return events;
     }
@@ -153,7 +153,7 @@ public final class SingleNode implements MetaLink, Neighbours, StreamHosting, Au
         host.close();
     }
 
-    /** Nobody serves these groups. */
+    /** A listener that ignores all events. */
     private static final class SilentListener<R, E> implements GroupListener<R, E> {
         @Override
         public void applied(Position position, List<Outcome<R, E>> outcomes) {}

@@ -48,7 +48,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void aNodeFoundsAClusterOfOne() {
+    void aNodeBootstrapsASingleNodeCluster() {
         MetaImage image = node.meta().image();
 
         assertThat(image.clusterId()).isNotEmpty();
@@ -57,7 +57,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void aStreamsGroupIsStartedAndItsImageIsThereWithTheAnswer() throws Exception {
+    void aStreamsGroupIsStartedAndTheImageShowsItWithTheReply() throws Exception {
         MetaReply.Put reply =
                 (MetaReply.Put) answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
 
@@ -68,7 +68,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void oneNodeHasNoReplicas() throws Exception {
+    void aSingleNodeRejectsAReplicatedStream() throws Exception {
         MetaReply reply =
                 answer(node.meta().client().createStream(ACCOUNT, Samples.replicated(Samples.stream("A", "a"), 3), -1));
 
@@ -76,7 +76,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void streamsThatWouldCopyEachOtherForEverAreRefused() throws Exception {
+    void streamsThatWouldFormASourceCycleAreRejected() throws Exception {
         answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
         answer(node.meta().client().createStream(ACCOUNT, copying("B", "A"), -1));
 
@@ -89,7 +89,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void streamsThatAreCreatedTogetherDoNotCopyEachOther() throws Exception {
+    void streamsThatAreCreatedConcurrentlyCannotFormACycle() throws Exception {
         List<CompletableFuture<MetaReply>> created = Stream.of("AB", "BC", "CA")
                 .map(pair -> copying(pair.substring(0, 1), pair.substring(1)))
                 .map(config -> node.meta().client().createStream(ACCOUNT, config, -1))
@@ -110,14 +110,14 @@ class SingleNodeTest {
                 .withOrigins(new StreamOrigins(null, List.of(new StreamSource(origin, 0, 0, "", List.of()))));
     }
 
-    /** As nats-server answers a request that its limits have no room for. */
+    /** The errors match those of nats-server for a request that exceeds its limits. */
     @Test
-    void whatTheNodeHasNoRoomForIsRefused() throws Exception {
+    void aStreamThatExceedsTheNodesLimitsIsRejected() throws Exception {
         node.close();
         node = new SingleNode(directory, store, 1, new StoreLimits(50, 100));
         node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         while (!node.meta().leads()) {
-            Thread.onSpinWait(); // Having started again, it knows its cluster before it leads it.
+            Thread.onSpinWait(); // After a restart, the node knows its cluster before it becomes the leader.
         }
 
         assertThat(answer(node.meta().client().createStream(ACCOUNT, limited("A", Storage.FILE, 101), -1)))
@@ -145,7 +145,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void aDeletedStreamIsDestroyedAndItsTombstoneGoes() throws Exception {
+    void aDeletedStreamIsDestroyedAndItsTombstoneIsRemoved() throws Exception {
         answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
         assertThat(nextEvent()).isEqualTo("started A");
         GroupId group = node.meta().image().stream(ACCOUNT, "A").orElseThrow().group();
@@ -164,7 +164,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void whatIsMissingIsRefusedByName() throws Exception {
+    void requestsForUnknownNamesAreRejected() throws Exception {
         assertThat(answer(node.meta().client().deleteStream(ACCOUNT, "A")))
                 .isEqualTo(new MetaReply.Refused(Rejected.of(JetStreamApiError.STREAM_NOT_FOUND)));
         answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
@@ -173,7 +173,7 @@ class SingleNodeTest {
     }
 
     @Test
-    void consumersComeAndGo() throws Exception {
+    void consumersAreCreatedAndDeleted() throws Exception {
         answer(node.meta().client().createStream(ACCOUNT, Samples.stream("A", "a"), -1));
 
         MetaReply.Put put = (MetaReply.Put)

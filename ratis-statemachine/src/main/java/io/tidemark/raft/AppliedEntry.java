@@ -8,21 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one entry of a log does to a group's content: nothing is written yet.
+ * The result of applying one log entry to a group's content. The batch is not written yet.
  *
- * @param refused what the entry's commands threw, so that none of them was applied; null where they were
+ * @param refused the exception that the entry's commands threw, in which case none of them was applied; null if they
+ *     were applied
  */
 public record AppliedEntry<R, E>(
         WriteBatch batch,
         List<Outcome<R, E>> outcomes,
         @Nullable RuntimeException refused) {
     /**
-     * Applies an entry's commands. Where they throw, they are applied once more, by a state machine that knows nothing but
-     * the store: all replicas hold that alike, so where they throw again, they do so everywhere, and the state machine may
-     * {@linkplain ReplicatedStateMachine#refuse refuse} them. A failure of the store is this replica's own, and thrown.
+     * Applies an entry's commands. If they throw, the state machine is reopened from the store and they are applied
+     * once more. The store's content is identical on all replicas, so a second exception occurs on every replica, and
+     * the state machine may {@linkplain ReplicatedStateMachine#refuse refuse} the commands. A storage failure is local
+     * to this replica and is rethrown.
      *
-     * <p>That holds across builds only because an exception is part of the rules of an entry's feature level: a build that
-     * mends one still throws it for entries of the levels before.
+     * <p>This holds across builds only because exceptions are part of the behaviour of an entry's feature level: a
+     * build that fixes an exception must still throw it for entries of earlier levels.
      */
     public static <C extends Command, R, E> AppliedEntry<R, E> of(
             ReplicatedStateMachine<C, R, E> machine, GroupStore store, Position position, List<C> commands) {

@@ -14,7 +14,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What the nodes of one cluster know. Two nodes prove it to each other when they connect, and neither says it:
+ * The shared secret of a cluster's nodes. When two nodes connect, they authenticate each other by challenge and
+ * response, without sending the secret:
  *
  * <pre>
  *   dialling node                        accepting node
@@ -23,7 +24,8 @@ import javax.crypto.spec.SecretKeySpec;
  *   its own proof, with one key  →
  * </pre>
  *
- * <p>A node without credentials knows the cluster's name alone: that keeps clusters apart, and nobody out. Immutable.
+ * <p>Without credentials, the key is derived from the cluster name alone. That keeps clusters apart but provides no
+ * security. Immutable.
  */
 public final class ClusterSecret {
     public static final int NONCE_BYTES = 32;
@@ -31,18 +33,18 @@ public final class ClusterSecret {
 
     private static final String MAC = "HmacSHA256";
 
-    /** Slows down whoever tries passwords on a proof that it has seen; costs a starting node some milliseconds. */
+    /** Slows down password guessing against a captured proof; adds a few milliseconds to a node's startup. */
     private static final int ROUNDS = 10_000;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final List<SecretKeySpec> keys;
 
-    /** A user with its password, both empty for the cluster's name alone. */
+    /** A user name and password; both are empty if only the cluster name is used. */
     public record Credentials(String user, String password) {
         public static final Credentials NONE = new Credentials("", "");
 
-        /** Without the password: it must not get into a log. */
+        /** Omits the password, which must not be logged. */
         @Override
         public String toString() {
             return user;
@@ -53,7 +55,7 @@ public final class ClusterSecret {
         this.keys = List.copyOf(keys);
     }
 
-    /** @param accepted any of them opens the door; the first is preferred */
+    /** @param accepted the credentials that authenticate a peer; the first is preferred */
     public static ClusterSecret of(String cluster, List<Credentials> accepted) {
         List<SecretKeySpec> keys = new ArrayList<>();
         accepted.stream().distinct().forEach(credentials -> keys.add(key(cluster, credentials)));
@@ -61,7 +63,7 @@ public final class ClusterSecret {
     }
 
     private static SecretKeySpec key(String cluster, Credentials credentials) {
-        // The lengths keep "ab" with "c" apart from "a" with "bc".
+        // The length prefix distinguishes "ab" + "c" from "a" + "bc".
         String text = credentials.user().length() + ":" + credentials.user() + credentials.password();
         byte[] salt = ("tidemark cluster " + cluster).getBytes(StandardCharsets.UTF_8);
         try {
@@ -74,19 +76,19 @@ public final class ClusterSecret {
         }
     }
 
-    /** One that nobody else knows. */
+    /** A random secret that no other node knows. */
     public static ClusterSecret drawn() {
         return new ClusterSecret(List.of(new SecretKeySpec(nonce(), MAC)));
     }
 
-    /** Drawn for one connection. */
+    /** A random nonce for one connection. */
     public static byte[] nonce() {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         return nonce;
     }
 
-    /** The accepting node's proofs, one behind the other. */
+    /** The accepting node's proofs, concatenated. */
     public byte[] acceptingProofs(byte[] dialling, byte[] accepting) {
         byte[] proofs = new byte[keys.size() * PROOF_BYTES];
         for (int i = 0; i < keys.size(); i++) {
@@ -95,7 +97,9 @@ public final class ClusterSecret {
         return proofs;
     }
 
-    /** The dialling node's proof, with a key that the accepting one has proved; empty where the two share none. */
+    /**
+     * The dialling node's proof, made with a key that the accepting node has proved; empty if the nodes share no key.
+     */
     public Optional<byte[]> answer(byte[] dialling, byte[] accepting, byte[] proofs) {
         for (SecretKeySpec key : keys) {
             byte[] expected = proof(key, 'a', dialling, accepting);

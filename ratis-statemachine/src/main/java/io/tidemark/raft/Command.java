@@ -2,22 +2,28 @@ package io.tidemark.raft;
 
 import io.tidemark.storage.Bytes;
 
-/** A change proposed to a group: an object where it was proposed, bytes in the log. */
+/** A change proposed to a group: an object on the proposing node, and bytes in the log. */
 public interface Command {
-    /** What stands in the log. The same value gives the same bytes; called once, on the proposing node. */
+    /** The bytes for the log. Equal commands encode to the same bytes. Called once, on the proposing node. */
     Bytes encode();
 
-    /** Whose command it is, where several share a group. Those of one owner keep their order; owners take turns. */
+    /**
+     * The command's owner, if several owners share a group. Commands of one owner keep their order; owners are served
+     * round-robin.
+     */
     default int owner() {
         return 0;
     }
 
-    /** This command as a cluster of that {@linkplain FeatureLevels feature level} applies it; of the same class. */
+    /**
+     * This command in the form that a cluster at the given {@linkplain FeatureLevels feature level} applies. The result
+     * must have the same class.
+     */
     default Command atLevel(int level) {
         return this;
     }
 
-    /** {@link #atLevel} with the command's own type: what a group puts into its log. */
+    /** A typed variant of {@link #atLevel}; a group appends the result to its log. */
     @SuppressWarnings("unchecked") // By the contract of atLevel.
     static <C extends Command> C stamped(C command, int level) {
         return (C) command.atLevel(level);

@@ -1,6 +1,6 @@
 package io.tidemark.raft;
 
-/** A group's data on this node is damaged or lost: it stays out, and its data is left alone. */
+/** A group's data on this node is corrupt or lost. The replica isn't started, and its data is left untouched. */
 public final class DamagedGroupException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,15 +3,16 @@ package io.tidemark.raft;
 import io.tidemark.storage.StoreFormat;
 
 /**
- * The feature levels that a build speaks with other nodes. A level has the number of the {@link StoreFormat} that brought
- * it. The cluster's level is the highest one that all its nodes speak; the meta group keeps it and only ever raises it. A new
- * command, row or frame is used only once the cluster's level has it, so that two builds can run side by side.
+ * The range of feature levels that a build supports between nodes. A level has the number of the {@link StoreFormat}
+ * that introduced it. The cluster's level is the highest one that all its nodes support; the meta group stores it and
+ * never lowers it. A new command, row or frame is used only once the cluster's level includes it, so that two builds
+ * can run side by side.
  */
 public record FeatureLevels(int oldest, int newest) {
-    /** This build's. A release still speaks the newest level of the release before it. */
+    /** The levels of this build. Each release still supports the newest level of the previous release. */
     public static final FeatureLevels BUILD = new FeatureLevels(6, StoreFormat.CURRENT);
 
-    /** The same with another newest level. */
+    /** A copy with a different newest level. */
     public FeatureLevels upTo(int level) {
         return new FeatureLevels(Math.min(oldest, level), level);
     }
@@ -22,8 +23,9 @@ public record FeatureLevels(int oldest, int newest) {
     }
 
     /**
-     * The level to propose at. A cluster's level may be below the oldest one, where all its nodes were upgraded at once or
-     * it isn't known yet: each node that is linked to this build understands the oldest one all the same.
+     * The level at which to propose. The cluster's level may be below this build's oldest level if all nodes were
+     * upgraded at once or the level isn't known yet. The oldest level is still safe then, because every node linked to
+     * this build supports it.
      */
     public int inUse(int clusterLevel) {
         return Math.max(oldest, Math.min(newest, clusterLevel));

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs this node's members of groups. Any thread; what may take long answers with a future. */
+/** Runs this node's members of Raft groups. Thread-safe; slow operations return a future. */
 public interface GroupHost extends AutoCloseable {
     PeerId self();
 
@@ -14,20 +14,20 @@ public interface GroupHost extends AutoCloseable {
     String address();
 
     /**
-     * Runs a member: recovers what is on disk, or makes it. Idempotent by group id. Fails with {@link
-     * DamagedGroupException} where the directory or its log can't be trusted; the other groups go on.
+     * Starts a member, recovering it from disk or creating it. Idempotent per group id. Fails with {@link
+     * DamagedGroupException} if the directory or its log can't be trusted; other groups are unaffected.
      */
     <C extends Command, R, E> CompletableFuture<Group<C, R>> start(GroupSpec<C, R, E> spec);
 
     Optional<Group<?, ?>> find(GroupId id);
 
-    /** The groups that this node holds anything of, running or not. */
+    /** The groups that have any data on this node, running or not. */
     Set<GroupId> onDisk();
 
-    /** The groups that can't run here, with the reason by name. */
+    /** The groups that can't run on this node, each with the reason. */
     Map<GroupId, String> damaged();
 
-    /** Whether this node is known to run on an older copy of its directory, and hasn't caught up. */
+    /** Whether this node is known to be running on a stale copy of its directory and hasn't caught up yet. */
     default boolean isOlderCopy() {
         return false;
     }
@@ -35,22 +35,22 @@ public interface GroupHost extends AutoCloseable {
     /** Stops the member and keeps its data. */
     CompletableFuture<Void> stop(GroupId id);
 
-    /** Stops the member and destroys all its data; complete when that is durable. */
+    /** Stops the member and destroys all its data. The future completes when the deletion is durable. */
     CompletableFuture<Void> destroy(GroupId id);
 
     /**
-     * Stops a member that the others have taken out of its group, and removes its data; complete when that is durable.
-     * Its term and vote are kept, and a later member begins from them, so that it can't help to elect a leader of the
-     * past. A member that is still in the group's configuration must not leave: it would come back under the same id
-     * without what it has acknowledged.
+     * Stops a member that has been removed from its group, and deletes its data. The future completes when the deletion
+     * is durable. The term and vote are kept for a later member to start from, so that it can't help elect a leader for
+     * a past term. A member that is still in the group's configuration must not leave: it would return under the same
+     * id without the entries that it has acknowledged.
      */
     default CompletableFuture<Void> leave(GroupId id) {
         return destroy(id);
     }
 
     /**
-     * The members by a configuration that has committed, which no election takes back, as far as this member knows; empty
-     * on one that doesn't lead, and while two configurations overlap.
+     * The members of the latest configuration that this member knows to be committed, which no election can revert.
+     * Empty if this member isn't the leader, and during joint consensus.
      */
     default Optional<List<Peer>> committedMembers(GroupId id) {
         return find(id).filter(group -> group.leadership().isLeader())
@@ -59,10 +59,13 @@ public interface GroupHost extends AutoCloseable {
                         .toList());
     }
 
-    /** Changes the members, on the leader, only if they are as expected. At most one voter may come or go. */
+    /**
+     * On the leader: changes the membership if it currently equals {@code expected}. At most one voter may be added or
+     * removed.
+     */
     CompletableFuture<Void> changeMembers(GroupId id, List<Peer> expected, List<Peer> wanted);
 
-    /** Hands leadership over, on the leader. */
+    /** On the leader: transfers leadership to the target. */
     CompletableFuture<Void> transferLeadership(GroupId id, PeerId target);
 
     @Override

@@ -3,7 +3,7 @@ package io.tidemark.raft;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** A group's random identity: a group that is deleted and created again is another one. */
+/** A group's random id. A group that is deleted and recreated gets a new id. */
 public record GroupId(UUID value) {
     public static GroupId drawn(RandomGenerator random) {
         return new GroupId(new UUID(random.nextLong(), random.nextLong()));

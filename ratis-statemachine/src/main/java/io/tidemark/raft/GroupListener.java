@@ -4,25 +4,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Told what happens in a group on this node, in order. Calls come from the group's own threads and must not block:
- * hand over at once.
+ * Receives the events of a group's local member, in order. Calls come from the group's own threads and must not block:
+ * hand the work to another thread immediately.
  */
 public interface GroupListener<R, E> {
     /**
-     * An entry was applied and its batch is written; leader or not. On a leader this comes before the proposer's future
-     * completes.
+     * An entry was applied and its batch is written. Called on leaders and followers; on a leader, before the
+     * proposer's future completes.
      */
     void applied(Position position, List<Outcome<R, E>> outcomes);
 
-    /** This member leads and has applied everything before its term. */
+    /** This member is the leader and has applied all entries of earlier terms. */
     void leading(long term);
 
-    /** This member doesn't lead (any more). */
+    /** This member is not, or is no longer, the leader. */
     void following(long term, @Nullable PeerId leader);
 
-    /** The content was replaced by an install: all that was derived from it is void. */
+    /** A snapshot install has replaced the content: all state derived from the old content is invalid. */
     void replaced();
 
-    /** This replica has stopped and says why. */
+    /** This replica has stopped because of the given failure. */
     void failed(Throwable cause);
 }

@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to run a member of a group.
+ * The parameters for starting a member of a group.
  *
  * @param name for logs and metrics
- * @param initialMembers the members of a group that is being formed, in the same order for all: the first one is to lead it first;
- *     empty for a member that joins a running group
- * @param seed what the founders begin with; null for nothing
+ * @param initialMembers the members of a group that is being bootstrapped, in the same order on all nodes, with the
+ *     preferred initial leader first; empty for a member that joins a running group
+ * @param seed the content that the initial members start with; null for none
  */
 public record GroupSpec<C extends Command, R, E>(
         GroupId id,
@@ -22,7 +22,7 @@ public record GroupSpec<C extends Command, R, E>(
         initialMembers = List.copyOf(initialMembers);
     }
 
-    /** A group that begins with nothing. */
+    /** A group that starts empty. */
     public GroupSpec(
             GroupId id,
             String name,

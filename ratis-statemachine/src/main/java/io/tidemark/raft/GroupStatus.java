@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A group as this member sees it.
+ * The status of a group as this member sees it.
  *
- * @param members followers' lag is known on the leader only
+ * @param members the followers' lag is known only on the leader
  */
 public record GroupStatus(
         Leadership leadership, long leaderSinceNanos, long commitIndex, long appliedIndex, List<Member> members) {
@@ -16,9 +16,9 @@ public record GroupStatus(
     }
 
     /**
-     * The member that can take the lead from the one whose status this is.
+     * An up-to-date voter that can take over leadership from the given leader.
      *
-     * @param isWanted which members come into question
+     * @param isWanted selects the eligible members
      */
     public Optional<PeerId> successor(PeerId leader, Predicate<PeerId> isWanted) {
         return members.stream()
@@ -31,10 +31,10 @@ public record GroupStatus(
     }
 
     /**
-     * One member.
+     * The status of one member.
      *
-     * @param lag entries behind the leader; 0 where this member doesn't lead
-     * @param activeNanos since its last answer; -1 where this member doesn't lead
+     * @param lag the number of entries by which the member trails the leader; 0 unless this node is the leader
+     * @param activeNanos the time since the member's last response; -1 unless this node is the leader
      */
     public record Member(Peer peer, boolean current, boolean offline, long lag, long activeNanos) {}
 }

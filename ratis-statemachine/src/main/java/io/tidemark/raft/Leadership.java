@@ -3,16 +3,16 @@ package io.tidemark.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows of its group's leader.
+ * A member's role and term, and the leader that it knows.
  *
- * @param leader null where none is known
+ * @param leader null if no leader is known
  */
 public record Leadership(Role role, long term, @Nullable PeerId leader) {
-    /** The member's part in its group. */
+    /** The member's role in its group. */
     public enum Role {
-        /** Leads and has applied everything before its term. */
+        /** Is the leader and has applied all entries of earlier terms. */
         LEADER,
-        /** Was elected, hasn't applied its term's first entry yet. */
+        /** Was elected but hasn't applied the first entry of its term yet. */
         ELECTED,
         FOLLOWER,
         /** The member isn't running: damaged, stopped or being replaced. */

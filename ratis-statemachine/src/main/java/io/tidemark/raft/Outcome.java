@@ -2,7 +2,7 @@ package io.tidemark.raft;
 
 import java.util.List;
 
-/** What an applied command answers, and what should happen in the world because of it. */
+/** The result of an applied command: its reply, and the side effects to perform outside the state machine. */
 public record Outcome<R, E>(R reply, List<E> effects) {
     public Outcome {
         effects = List.copyOf(effects);

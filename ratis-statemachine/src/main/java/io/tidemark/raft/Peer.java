@@ -19,8 +19,8 @@ public record Peer(PeerId id, String address, Kind kind) {
     }
 
     /**
-     * Throws if more than one voter comes or goes. A new leader of Ratis 3.3.0 drops a joint configuration that hasn't
-     * committed, so the majorities before and after a change have to overlap by themselves.
+     * Throws if more than one voter is added or removed. In Ratis 3.3.0 a new leader drops an uncommitted joint
+     * configuration, so the majorities before and after a change must overlap even without joint consensus.
      */
     public static void checkOneVoterChanges(List<Peer> before, List<Peer> after) {
         Set<PeerId> was = voters(before);

@@ -1,10 +1,10 @@
 package io.tidemark.raft;
 
 /**
- * A member of groups: a node's name and the incarnation of its storage, so that a node which lost its disk is never
- * taken for what it was.
+ * A node's identity in Raft groups: its name and the incarnation of its storage. A node that has lost its disk is
+ * therefore never mistaken for the earlier member.
  *
- * @param incarnation eight hexadecimal digits, drawn when the storage was made
+ * @param incarnation eight hexadecimal digits, chosen randomly when the storage was created
  */
 public record PeerId(String node, String incarnation) implements Comparable<PeerId> {
     public static PeerId parse(String text) {

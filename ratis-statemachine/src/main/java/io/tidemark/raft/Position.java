@@ -1,11 +1,11 @@
 package io.tidemark.raft;
 
 /**
- * Where in the log a command stands, and what its leader stamped on the entry.
+ * A command's position in the log, and the values that the leader stamped on its entry.
  *
- * @param term the term the entry was appended in
- * @param proposedInTerm the term its proposer led in; another than {@code term} where leadership was lost and won again
- *     while the entry waited
- * @param timeNanos the log's time, since the epoch; never runs backwards within a group
+ * @param term the term in which the entry was appended
+ * @param proposedInTerm the term in which the proposer was leader; differs from {@code term} if leadership was lost and
+ *     regained while the entry was queued
+ * @param timeNanos the log time in epoch nanoseconds; never decreases within a group
  */
 public record Position(long index, long term, long proposedInTerm, long timeNanos) {}

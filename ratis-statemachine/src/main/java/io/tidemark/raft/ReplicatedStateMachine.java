@@ -8,48 +8,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a group replicates: a pure function of its key range and the command. Called by the group's apply thread alone.
+ * The state machine that a group replicates: a pure function of the group's key range and the command. Called only by
+ * the group's apply thread.
  *
  * @param <C> commands
  * @param <R> replies
  * @param <E> effects
  */
 public interface ReplicatedStateMachine<C extends Command, R, E> {
-    /** Reads what {@link Command#encode()} wrote. */
+    /** Decodes the output of {@link Command#encode()}. */
     C decode(Bytes bytes);
 
-    /** Forgets all caches and rebuilds them from the store: at start, and after an install has replaced the content. */
+    /**
+     * Discards all caches and rebuilds them from the store. Called at startup, after a snapshot install has replaced
+     * the content, and after {@code apply} has thrown.
+     */
     void open(GroupStore store);
 
     /**
-     * Decides and changes. Several commands of one entry share the batch and their index; each sees what those before
-     * it wrote. A rejection is a reply; what is thrown goes to {@link #refuse}.
+     * Applies one command by writing its changes to the batch. The commands of one entry share the batch and the log
+     * index, and each sees the writes of the earlier ones. A rejection is an ordinary reply; an exception is passed to
+     * {@link #refuse}.
      */
     Outcome<R, E> apply(Position position, C command, WriteBatch batch);
 
     /**
-     * Takes notice of an entry that can't be applied to the content as it stands, here or on any other replica, and answers
-     * each of its commands. None of their changes are left. By default the cause is thrown again, which stops the replicas.
+     * Handles an entry that no replica can apply to the current content, and returns an outcome for each of its
+     * commands. All their changes have been discarded. The default rethrows the cause, which stops the replicas.
      */
     default List<Outcome<R, E>> refuse(Position position, List<C> commands, RuntimeException cause, WriteBatch batch) {
         throw cause;
     }
 
     /**
-     * Whether somebody waits for what a follower has applied. Where nobody does, it applies entries in company, up to 100 ms
-     * late.
+     * Whether anything waits for entries to be applied on followers. If not, a follower applies entries in batches, up
+     * to 100 ms late.
      */
     default boolean isAwaitedOnFollowers() {
         return false;
     }
 
-    /** Whether what the command has deleted must also go from the log and from the store's files. */
+    /** Whether the data that the command deleted must also be erased from the log and the store's files. */
     default boolean erases(C command, R reply) {
         return false;
     }
 
-    /** What a content holds, by stream number. Any thread: it uses nothing but its argument. */
-    default Map<Integer, ReplicaExtent> holdings(Reads content) {
+    /**
+     * The extent of each stream in the given content, by stream number. Callable from any thread, because it uses only
+     * its argument.
+     */
+    default Map<Integer, ReplicaExtent> extents(Reads content) {
         return Map.of();
     }
 }

@@ -3,15 +3,15 @@ package io.tidemark.raft;
 import io.tidemark.storage.StagedRange;
 import java.util.concurrent.CompletableFuture;
 
-/** What a new group holds before its first entry, alike on all founders. */
+/** The content of a new group before its first entry, identical on all initial members. */
 public interface Seed {
-    /** Completes once this node can {@link #fill} a range with it. */
+    /** Completes once the seed is available to {@link #fill} a range on this node. */
     CompletableFuture<?> known();
 
     /**
-     * Writes it into the range. May take long.
+     * Writes the seed into the range. May be slow.
      *
-     * @return the time that the group's log goes on from (epoch nanos)
+     * @return the log time at which the group starts (epoch nanos)
      */
     long fill(StagedRange range);
 }

@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How a lagging member fetches a group's content from another one. Declared here, implemented over the node-to-node
- * links: {@code request} goes to {@code donor}'s {@link Donor#answer}, whose answer comes back.
+ * The transport over which a lagging member fetches a snapshot of a group from another member. It is implemented over
+ * the node-to-node links: {@code ask} passes the request to {@link Donor#answer} on the donor node and returns the
+ * response.
  */
 public interface SnapshotTransport {
-    /** Peers of the cluster that can be asked now, nearest first. */
+    /** The cluster's peers that are currently reachable, nearest first. */
     List<PeerId> reachable();
 
     CompletableFuture<Bytes> ask(PeerId donor, Bytes request);
 
-    /** The asked side; given to the links by whoever builds the node. */
+    /** The serving side; registered with the links when the node is assembled. */
     interface Donor {
         CompletableFuture<Bytes> answer(Bytes request);
     }

@@ -3,25 +3,25 @@ package io.tidemark.raft;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A temporary refusal: the caller that owns the deadline may try again. */
+/** A temporary failure: the caller that owns the deadline may retry. */
 public final class UnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why, and whether the command may still happen. */
+    /** The cause, which also determines whether the command may still take effect. */
     public enum Reason {
-        /** Certainly not proposed: this member doesn't lead. */
+        /** Certainly not proposed: this member isn't the leader. */
         NOT_LEADER,
         /** Certainly not proposed: too much is in flight. */
         OVERLOADED,
-        /** Certainly not proposed: no room on the disk. */
+        /** Certainly not proposed: the disk is full. */
         DISK_FULL,
         /** Certainly not proposed: the group isn't here, or not running. */
         NOT_HOSTED,
         /** Certainly not proposed: the leader can't be reached. */
         UNREACHABLE,
-        /** It may or may not have been committed, now or later. */
+        /** The command may have been committed, may be committed later, or may be lost. */
         UNKNOWN_OUTCOME,
-        /** No answer within the deadline; it may or may not be committed. */
+        /** No response within the deadline; the command may or may not be committed. */
         DEADLINE
     }
 
@@ -32,14 +32,14 @@ public final class UnavailableException extends RuntimeException {
         this(reason, message, null);
     }
 
-    /** With the leader, where the one that refuses knows it. */
+    /** Includes the current leader, if the rejecting member knows it. */
     public UnavailableException(Reason reason, String message, @Nullable PeerId leader) {
-        super(message, null, false, false); // an answer rather than a fault: nobody needs to know where it was made
+        super(message, null, false, false); // No stack trace: this is an expected result, not a fault.
         this.reason = reason;
         this.leader = leader;
     }
 
-    /** What a future has failed with, without the exceptions that its later stages wrap around it. */
+    /** Unwraps a future's failure from the {@code CompletionException}s that dependent stages add. */
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -56,7 +56,7 @@ public final class UnavailableException extends RuntimeException {
         return leader;
     }
 
-    /** True where the command was certainly not proposed and may be offered again elsewhere. */
+    /** Whether the command was certainly not proposed and can safely be retried elsewhere. */
     public boolean certainlyNotProposed() {
         return reason != Reason.UNKNOWN_OUTCOME && reason != Reason.DEADLINE;
     }

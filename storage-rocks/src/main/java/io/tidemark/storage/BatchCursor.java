@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** Walks a range as a batch will leave it: its own changes over the entries below. */
+/** A cursor over a range as it will be after a batch is written: merges the batch's changes with the base entries. */
 final class BatchCursor implements Cursor {
     /** @param to exclusive; null means to the end */
     record Walk(Table table, Bytes from, @Nullable Bytes to, boolean backward) {
@@ -12,7 +12,7 @@ final class BatchCursor implements Cursor {
             return backward ? base.scanBackward(table, from, to) : base.scan(table, from, to);
         }
 
-        /** What remains of it behind the span, in its direction; null for nothing. */
+        /** The rest of the scan after the span, in scan direction; null if nothing remains. */
         @Nullable
         Walk behind(TableChanges.Span span) {
             if (backward) {
@@ -26,18 +26,18 @@ final class BatchCursor implements Cursor {
     private final Reads base;
     private final Walk walk;
 
-    /** The batch's changes inside the walk, in its direction; live. */
+    /** A live view of the batch's changes within the scan bounds, in scan order. */
     private final NavigableMap<Bytes, TableChanges.Change> own;
 
-    /** Null when there is nothing more below. */
+    /** The cursor over the base entries; null once they are exhausted. */
     private @Nullable Cursor below;
 
-    /** Whether {@link #below} stands at an entry that wasn't returned yet. */
+    /** Whether {@link #below} is positioned at an entry that hasn't been returned yet. */
     private boolean belowIsAhead;
 
     private @Nullable Bytes key;
 
-    /** The value where it is the batch's own; null where it is that of {@link #below}. */
+    /** The current value if it comes from the batch; null if it comes from {@link #below}. */
     private @Nullable Bytes ownValue;
 
     BatchCursor(TableChanges changes, Reads base, Walk walk) {
@@ -103,7 +103,7 @@ final class BatchCursor implements Cursor {
         }
     }
 
-    /** The key of the next entry below that the batch doesn't delete by a range; null for none. */
+    /** The key of the next base entry that no range deletion of the batch covers; null if there is none. */
     private @Nullable Bytes advanceBelow() {
         while (below != null) {
             if (!belowIsAhead && !below.next()) {

@@ -5,13 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch that keeps its changes in memory until its store takes them with {@link #copyTo}. For stores to use.
+ * A batch that buffers its changes in memory until the store reads them with {@link #copyTo}. For use by store
+ * implementations.
  *
- * <p>A cursor of a batch also sees changes that are made ahead of it while it is open, so an entry may be deleted or
- * written during a walk. A batch is written once and must not be changed afterwards.
+ * <p>An open cursor of the batch also sees changes made ahead of its position, so entries may be deleted or written
+ * during a scan. A batch is written once and must not be changed afterwards.
  */
 public final class BufferedBatch implements WriteBatch {
-    /** What a batch is written to. Range deletions of a table come before its other changes. */
+    /** The destination of a batch's changes. A table's range deletions come before its other changes. */
     public interface Target {
         void deleteRange(Table table, Bytes from, @Nullable Bytes to);
 
@@ -25,12 +26,15 @@ public final class BufferedBatch implements WriteBatch {
     private long bytes;
     private boolean taken;
 
-    /** @param base what the changes will be written to, as it is now */
+    /** @param base the current content of the range that the changes will be written to */
     public BufferedBatch(Reads base) {
         this.base = base;
     }
 
-    /** The batch, where it was made for this base and not written yet: marks it as written. Otherwise throws. */
+    /**
+     * Marks the batch as written and returns it. Throws if the batch was created for another base or is already
+     * written.
+     */
     public static BufferedBatch take(WriteBatch batch, Reads base) {
         if (!(batch instanceof BufferedBatch buffered) || !buffered.base.equals(base)) {
             throw new IllegalArgumentException("batch of another range or store: " + batch);
@@ -42,7 +46,7 @@ public final class BufferedBatch implements WriteBatch {
         return buffered;
     }
 
-    /** Keys and values put into it so far, those overwritten included. */
+    /** The total size of the keys and values added so far, including overwritten ones. */
     public long bytes() {
         return bytes;
     }

@@ -19,12 +19,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.size = size;
     }
 
-    /** The whole array, not copied: the caller gives it away. */
+    /** Wraps the array without copying. The caller gives up ownership of the array. */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
     }
 
-    /** A part of the array, not copied: the caller gives it away. */
+    /** Wraps part of the array without copying. The caller gives up ownership of the array. */
     public static Bytes wrap(byte[] array, int offset, int size) {
         if (offset < 0 || size < 0 || offset > array.length - size) {
             throw new IndexOutOfBoundsException("offset " + offset + " size " + size + " of " + array.length);
@@ -32,7 +32,7 @@ public final class Bytes implements Comparable<Bytes> {
         return size == 0 ? EMPTY : new Bytes(array, offset, size);
     }
 
-    /** The remaining bytes of the buffer, copied; its position stays. */
+    /** Copies the buffer's remaining bytes without changing its position. */
     public static Bytes copyOf(ByteBuffer buffer) {
         byte[] copy = new byte[buffer.remaining()];
         buffer.duplicate().get(copy);
@@ -88,7 +88,7 @@ public final class Bytes implements Comparable<Bytes> {
         return ByteBuffer.wrap(array, offset, size).slice().asReadOnlyBuffer();
     }
 
-    /** True where all are below 0x80: as text they are the same in every encoding that is in use. */
+    /** Whether all bytes are below 0x80, and therefore decode to the same text in every encoding in use. */
     public boolean isAscii() {
         int all = 0;
         for (int at = offset, end = offset + size; at < end; at++) {
@@ -108,7 +108,10 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(joined);
     }
 
-    /** The smallest bytes greater than all that start with these; null where there are none (all 0xff, or empty). */
+    /**
+     * The smallest key greater than every key with this prefix; null if there is none (the prefix is empty or all
+     * 0xff).
+     */
     public @org.jspecify.annotations.Nullable Bytes prefixEnd() {
         byte[] end = toArray();
         for (int i = end.length - 1; i >= 0; i--) {

@@ -1,6 +1,8 @@
 package io.tidemark.storage;
 
-/** Reads what {@link BytesWriter} wrote, from the front. Throws {@link IllegalArgumentException} at a short input. */
+/**
+ * Sequentially decodes the output of {@link BytesWriter}. Throws {@link IllegalArgumentException} on truncated input.
+ */
 public final class BytesReader {
     private final Bytes source;
     private int position;

@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** Builds {@link Bytes}: numbers are big-endian, so that unsigned keys sort as their numbers. One owner at a time. */
+/**
+ * Builds {@link Bytes}. Fixed-width numbers are big-endian, so that unsigned keys sort in numeric order. Not
+ * thread-safe.
+ */
 public final class BytesWriter {
     private byte[] array;
     private int size;
@@ -73,7 +76,7 @@ public final class BytesWriter {
         return bytes(encoded, 0, encoded.length);
     }
 
-    /** The digits of a number that isn't negative. */
+    /** Appends a non-negative number as decimal digits. */
     public BytesWriter decimal(long value) {
         int digits = 1;
         for (long rest = value / 10; rest > 0; rest /= 10) {
@@ -89,7 +92,10 @@ public final class BytesWriter {
         return this;
     }
 
-    /** Takes back all but the first bytes. What {@link #toBytes} has shown of the others is overwritten. */
+    /**
+     * Truncates the output to the given length. Later writes overwrite the discarded bytes, even in an earlier result
+     * of {@link #toBytes}.
+     */
     public BytesWriter keep(int bytes) {
         size = Objects.checkIndex(bytes, size + 1);
         return this;
@@ -104,7 +110,7 @@ public final class BytesWriter {
         return this;
     }
 
-    /** What was written so far. The writer must not be used after it: the array is given away. */
+    /** The bytes written so far. The result shares the array, so the writer must not be used afterwards. */
     public Bytes toBytes() {
         return Bytes.wrap(array, 0, size);
     }

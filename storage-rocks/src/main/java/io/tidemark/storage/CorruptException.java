@@ -1,6 +1,6 @@
 package io.tidemark.storage;
 
-/** What was written can't be read any more: the bytes on the disk are others. */
+/** Stored data is corrupt: the bytes on disk differ from those that were written, or can no longer be read. */
 public final class CorruptException extends StorageException {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class CorruptException extends StorageException {
         super(message, cause);
     }
 
-    /** Whether such a loss is what the failure comes from. */
+    /** Whether the failure or one of its causes is a {@code CorruptException}. */
     public static boolean isCauseOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CorruptException) {

@@ -1,8 +1,11 @@
 package io.tidemark.storage;
 
-/** A walk over entries in key order. Starts before the first: call {@link #next()}. Used by one thread. */
+/**
+ * An iterator over entries in key order. A new cursor is positioned before the first entry: call {@link #next()}. Used
+ * by one thread.
+ */
 public interface Cursor extends AutoCloseable {
-    /** Moves on; false where there is nothing more. */
+    /** Advances to the next entry; returns false if there is none. */
     boolean next();
 
     Bytes key();

@@ -12,15 +12,15 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Small files that a power cut leaves whole: as they were before, or as they are after a change. */
+/** Crash-safe operations on small files: after a power loss, a file has either its old or its new content. */
 public final class DurableFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DurableFiles.class);
 
     private DurableFiles() {}
 
     /**
-     * The file's bytes. A file that opens and then can't be read has a bad sector: it reads as empty, so that the caller treats
-     * it like any other damaged file.
+     * Reads the whole file. A file that opens but can't be read has a bad sector and is returned as empty, so that the
+     * caller treats it like any other corrupt file.
      */
     public static byte[] read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -51,7 +51,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Makes the directory and those above it that are missing; their names are durable when this returns. */
+    /** Creates the directory and any missing parents; their directory entries are durable when this returns. */
     public static void createDirectories(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null && !Files.isDirectory(directory)) {
@@ -61,7 +61,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Makes a file's content durable, or the names in a directory. */
+    /** Fsyncs a file's content or a directory's entries. */
     public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

@@ -1,10 +1,10 @@
 package io.tidemark.storage;
 
 /**
- * One owner's key range. Reads see what was written last; one thread writes.
+ * Read and write access to one owner's key range. Reads see the latest writes; only one thread writes.
  *
- * <p>After an install has switched the owner to another range (see {@link Store#stage}) this object goes on with the
- * new one.
+ * <p>After a snapshot install has switched the owner to another range (see {@link Store#stage}), this object refers to
+ * the new range.
  */
 public interface GroupStore extends Reads {
     String owner();

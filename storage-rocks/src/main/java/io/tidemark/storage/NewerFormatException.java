@@ -1,6 +1,6 @@
 package io.tidemark.storage;
 
-/** What was read is of a newer build than this one. It isn't damaged, and no repair or repetition helps. */
+/** The data was written by a newer build. The data isn't corrupt, so neither a repair nor a retry helps. */
 public final class NewerFormatException extends IllegalStateException {
     public NewerFormatException(String message) {
         super(message);

@@ -2,7 +2,7 @@ package io.tidemark.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** What was asked for is on the disk only, and nobody was to wait for that: see {@link View#inMemory}. */
+/** A read that must not block asked for data that is only on disk: see {@link View#inMemory}. */
 public final class NotInMemoryException extends StorageException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +10,7 @@ public final class NotInMemoryException extends StorageException {
         super(message, cause);
     }
 
-    /** It is an answer, not a failure. */
+    /** No stack trace: this exception is an expected result, not a failure. */
     @Override
     public Throwable fillInStackTrace() {
         return this;

@@ -2,9 +2,9 @@ package io.tidemark.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that can be read by key and by key order. */
+/** Point lookups and ordered scans over one key range. */
 public interface Reads {
-    /** The key's value, null where it has none. */
+    /** The key's value, or null if the key is absent. */
     @Nullable
     Bytes get(Table table, Bytes key);
 

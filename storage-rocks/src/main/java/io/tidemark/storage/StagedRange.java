@@ -1,8 +1,9 @@
 package io.tidemark.storage;
 
 /**
- * What an owner's range will hold, or what will change there, collected beside its live one. Until {@link #commit()} nothing
- * reads it; what was staged and not committed is gone after a restart. Reading from its batches sees what was staged.
+ * New content for an owner's range, or a set of changes to that range, collected separately from the live range. Staged
+ * data is invisible to readers of the live range until {@link #commit()}, and uncommitted data is gone after a restart.
+ * Reads from this object's batches see the staged data.
  */
 public interface StagedRange extends AutoCloseable {
     WriteBatch batch();
@@ -10,12 +11,12 @@ public interface StagedRange extends AutoCloseable {
     void write(WriteBatch batch);
 
     /**
-     * Makes it durable and the owner's. Views show the old content until this returns. If it throws, the owner's range may be
-     * unusable until the next {@link Store#flush()} that succeeds.
+     * Makes the staged data durable and live. Views show the old content until this returns. If this throws, the
+     * owner's range may be unusable until the next successful {@link Store#flush()}.
      */
     void commit();
 
-    /** Drops it unless it was committed. */
+    /** Discards the staged data unless it was committed. */
     @Override
     void close();
 }

@@ -2,7 +2,7 @@ package io.tidemark.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** The disk or the store on it has failed: what was asked for hasn't happened, or isn't known to have. */
+/** The disk or the store has failed. The operation did not take effect, or its outcome is unknown. */
 public class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

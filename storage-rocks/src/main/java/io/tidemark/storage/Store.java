@@ -3,34 +3,40 @@ package io.tidemark.storage;
 import java.util.Optional;
 import java.util.Set;
 
-/** All that one node keeps on disk outside of its Raft logs. Any thread. Failures are thrown, unchecked. */
+/**
+ * The key-value store for everything that a node keeps on disk apart from its Raft logs. Thread-safe. Failures are
+ * thrown as unchecked exceptions.
+ */
 public interface Store extends AutoCloseable {
     Optional<GroupStore> find(String owner);
 
-    /** The owner's range, made where it doesn't exist yet; durable with the next flush, as what is written to it. */
+    /**
+     * Returns the owner's range, creating it if necessary. A new range, like its content, is durable after the next
+     * flush.
+     */
     GroupStore open(String owner);
 
-    /** A new content for the owner, empty at first. */
+    /** Stages a replacement for the owner's range, initially empty. */
     StagedRange stage(String owner);
 
     /**
-     * Changes to the range that the owner has: any number of them, and all or none take effect. They cost what they write,
-     * whatever else the range holds. Nobody may write to the range from {@link StagedRange#commit()} on until that returns.
+     * Stages any number of changes to the owner's existing range, to be committed atomically. The cost depends on the
+     * size of the changes, not of the range. The range must not be written to while {@link StagedRange#commit()} runs.
      */
-    StagedRange amend(String owner);
+    StagedRange stageChanges(String owner);
 
-    /** Everyone with a range. */
+    /** All owners that have a range. */
     Set<String> owners();
 
-    /** Removes the owner's range; durable when it returns. Nothing happens where there is none. */
+    /** Removes the owner's range, if there is one. The removal is durable when this returns. */
     void destroy(String owner);
 
-    /** Everything that was written before the call, in all tables of all owners, is durable when it returns. */
+    /** Makes all earlier writes durable, in all tables of all owners. */
     void flush();
 
     /**
-     * Removes from the files all that was deleted or overwritten before the call. Returns at once; the work is done later, and
-     * goes on after a restart.
+     * Physically removes from the files all data that was deleted or overwritten before the call. Returns immediately;
+     * the work runs in the background and resumes after a restart.
      */
     void eraseDeleted();
 

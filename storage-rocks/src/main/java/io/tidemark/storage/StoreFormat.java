@@ -6,28 +6,28 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * The format of everything that a node keeps in its store directory. Each build reads all formats up to its own; what it
- * writes may be beyond older builds, so the directory says in a file which ones may still open it.
+ * The format version of a node's store directory. Each build reads all formats up to its own. Older builds may be
+ * unable to read its output, so a file in the directory records the oldest format whose builds may open it.
  *
  * <pre>
- * 1   no file says so
- * 2   members transfer their content by the tables' names; deleted ranges leave no files behind
- * 3   members transfer what differs; changes to a range may be half made, and the next start finishes them
- *     groups hold several streams, which come and go
- * 4   subjects with one or two messages have no rows for their blocks
- * 5   moves of streams keep where they came from, and can be diverted
- * 6  entries of streams name the rules by which they are applied; the subjects' index may name blocks that were cut off
- *    blocks may be compressed; a group's members are a row; notes have a checksum; nodes name their capacity
- *    tables have versions; each entry names its feature level
- * 7   the meta group records which groups were seeded; entries have more header fields and carry time zone rules
- *     replicas keep a running checksum, and the scrub its progress
+ * 1  there is no format file
+ * 2  snapshot transfers identify tables by name; deleted ranges leave no files behind
+ * 3  snapshot transfers send only differences; staged changes may be partly applied, and the next start completes them
+ *    a group holds several streams, which can be added and removed
+ * 4  subjects with one or two messages have no rows for their blocks
+ * 5  stream moves record their origin and can be redirected
+ * 6  stream entries carry their apply version; the subject index may refer to truncated blocks
+ *    blocks may be compressed; a group's members are stored in a row; marker files have a checksum
+ *    nodes report their capacity; tables have versions; each entry carries its feature level
+ * 7  the meta group records which groups were seeded; entries have more header fields and carry time zone rules
+ *    replicas store a running checksum, and the scrub stores its progress
  * </pre>
  */
 public final class StoreFormat {
-    /** What this build writes. */
+    /** The format that this build writes. */
     public static final int CURRENT = 7;
 
-    /** The oldest format whose builds understand what this build writes. */
+    /** The oldest format whose builds can read this build's output. */
     private static final int LOWEST_READER = 7;
 
     private static final String FILE = "format";
@@ -35,9 +35,10 @@ public final class StoreFormat {
     private StoreFormat() {}
 
     /**
-     * Checks the directory's format, and raises it to this build's. Comes before anything else is read or written there.
+     * Checks the directory's format and upgrades it to this build's. Must be called before any other access to the
+     * directory.
      *
-     * @throws IllegalStateException where only newer builds may open the directory, or the file can't be understood
+     * @throws IllegalStateException if only newer builds may open the directory, or the format file can't be parsed
      */
     public static void enter(Path directory) {
         Path file = directory.resolve(FILE);

@@ -1,13 +1,15 @@
 package io.tidemark.storage;
 
 /**
- * One of a store's tables: a name and how its values are kept. Every owner's range exists in every table.
+ * The definition of a table in the store: its name and how its values are stored. Every owner's range exists in every
+ * table.
  *
- * @param name stable: it is the name on disk
- * @param describedBy the name of another table with a row for each of this one, under the same key, that changes whenever the
- *     large value does; empty where there is none. Who compares two ranges needs not read the values then
- * @param version of its rows' keys and values: raised with each new form, and a build reads all up to its own. The store
- *     keeps it, and a transfer of rows names it
+ * @param name the name on disk; must not change
+ * @param describedBy the name of another table that has, under the same key, a row for each row of this table, which
+ *     changes whenever the large value changes; empty if there is none. Two ranges can then be compared without reading
+ *     the large values
+ * @param version the encoding version of the keys and values, incremented with each new encoding. A build reads all
+ *     versions up to its own. The version is recorded in the store and sent with every transfer of rows
  */
 public record Table(String name, Values values, String describedBy, int version) {
     public Table(String name, Values values, String describedBy) {
@@ -19,9 +21,9 @@ public record Table(String name, Values values, String describedBy, int version)
     }
 
     /**
-     * Throws {@link NewerFormatException} where rows of that version are beyond this build.
+     * Throws {@link NewerFormatException} if this build can't read rows of the given version.
      *
-     * @param holder who has them, for the message
+     * @param holder the source of the rows, for the error message
      */
     public void checkReadable(int found, String holder) {
         if (found > version) {
@@ -32,9 +34,9 @@ public record Table(String name, Values values, String describedBy, int version)
 
     /** How large the values are. */
     public enum Values {
-        /** Up to a few hundred bytes: kept beside their keys. */
+        /** Up to a few hundred bytes: stored inline with their keys. */
         SMALL,
-        /** Large and immutable: kept apart from their keys, so that compaction doesn't write them again. */
+        /** Large and immutable: stored separately from their keys, so that compaction doesn't rewrite them. */
         LARGE
     }
 }

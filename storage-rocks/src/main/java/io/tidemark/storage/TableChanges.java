@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One batch's changes to one table, as ranges that are deleted first and keys that are changed after: deleting a range
- * forgets the changes in it.
+ * One batch's changes to one table: range deletions, which apply first, and per-key changes, which apply afterwards. A
+ * range deletion discards the earlier per-key changes that it covers.
  */
 final class TableChanges {
     /** @param value null: deleted */
@@ -24,7 +24,7 @@ final class TableChanges {
 
     private final TreeMap<Bytes, Change> keys = new TreeMap<>();
 
-    /** By their beginning; no two overlap or touch. */
+    /** The deleted spans by start key; no two overlap or are adjacent. */
     private final TreeMap<Bytes, Span> deleted = new TreeMap<>();
 
     void put(Bytes key, Bytes value) {
@@ -58,7 +58,7 @@ final class TableChanges {
         return keys.isEmpty() && deleted.isEmpty();
     }
 
-    /** What becomes of the key; null where the batch doesn't change it. */
+    /** The change to the key; null if the batch doesn't affect the key. */
     @Nullable
     Change find(Bytes key) {
         Change change = keys.get(key);
@@ -68,14 +68,14 @@ final class TableChanges {
         return deletedAround(key) == null ? null : Change.DELETED;
     }
 
-    /** The deleted range that the key lies in. */
+    /** The deleted span that contains the key, or null. */
     @Nullable
     Span deletedAround(Bytes key) {
         Map.Entry<Bytes, Span> entry = deleted.isEmpty() ? null : deleted.floorEntry(key);
         return entry != null && entry.getValue().reaches(key) ? entry.getValue() : null;
     }
 
-    /** The changed keys with from ≤ key &lt; to: a live part of these changes. */
+    /** A live view of the changes with from ≤ key &lt; to. */
     NavigableMap<Bytes, Change> between(Bytes from, @Nullable Bytes to) {
         return to == null ? keys.tailMap(from, true) : keys.subMap(from, true, to, false);
     }
@@ -98,7 +98,7 @@ final class TableChanges {
         return span.to() == null || begin.compareTo(span.to()) <= 0;
     }
 
-    /** @param first begins no later than the second, and touches it */
+    /** @param first must start no later than the second span, and overlap or adjoin it */
     private static Span union(Span first, Span second) {
         Bytes firstTo = first.to();
         Bytes secondTo = second.to();

@@ -3,9 +3,9 @@ package io.tidemark.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes to one owner's range that are written together or not at all.
+ * Changes to one owner's range that are written atomically.
  *
- * <p>Reading from a batch sees its own changes over the range's latest content.
+ * <p>Reads from a batch see its own changes on top of the range's latest content.
  */
 public interface WriteBatch extends Reads {
     void put(Table table, Bytes key, Bytes value);

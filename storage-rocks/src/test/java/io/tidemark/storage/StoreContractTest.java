@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What every store promises. */
+/** The contract that every store implementation must meet. */
 public abstract class StoreContractTest {
     protected static final Table SMALL = new Table("small", Table.Values.SMALL);
     protected static final Table LARGE = new Table("large", Table.Values.LARGE);
@@ -28,10 +28,10 @@ public abstract class StoreContractTest {
     @SuppressWarnings("NullAway.Init") // Set before each test.
     protected Store store;
 
-    /** The store on this test's disk. */
+    /** Opens the store on this test's disk. */
     protected abstract Store openStore();
 
-    /** Ends the store as a power cut does: what wasn't flushed is lost. */
+    /** Stops the store as a power loss would: unflushed writes are lost. */
     protected abstract void cutPower(Store running);
 
     @BeforeEach
@@ -45,7 +45,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void whatWasWrittenIsRead() {
+    void writtenEntriesAreReadBack() {
         GroupStore group = store.open("a");
 
         put(group, "k", "v");
@@ -57,7 +57,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void aLargeValueOfASliceIsReadBack() {
+    void aLargeValueWrittenFromASliceIsReadBack() {
         GroupStore group = store.open("a");
         byte[] random = new byte[300_000];
         new SplittableRandom(1).nextBytes(random);
@@ -83,7 +83,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void scansAreOrderedAsUnsignedBytesAndEndBeforeTheirEnd() {
+    void scansAreOrderedAsUnsignedBytesAndExcludeTheUpperBound() {
         GroupStore group = store.open("a");
         WriteBatch batch = group.batch();
         for (int key : new int[] {0xff, 0x7f, 0x00, 0x80}) {
@@ -102,7 +102,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void neighboursDoNotSeeEachOther() {
+    void adjacentRangesAreIsolated() {
         List<GroupStore> groups = List.of(store.open("a"), store.open("b"), store.open("c"));
         for (GroupStore group : groups) {
             WriteBatch batch = group.batch();
@@ -122,7 +122,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void aViewStaysAsItWasOpened() {
+    void aViewDoesNotSeeLaterWrites() {
         GroupStore group = store.open("a");
         put(group, "k", "old");
 
@@ -152,7 +152,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void entriesMayBeDeletedDuringAWalk() {
+    void entriesMayBeDeletedDuringAScan() {
         GroupStore group = store.open("a");
         WriteBatch written = group.batch();
         for (int i = 0; i < 10; i++) {
@@ -176,7 +176,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void whatWasFlushedSurvivesAPowerCutAndNothingElse() {
+    void onlyFlushedWritesSurviveAPowerCut() {
         GroupStore group = store.open("a");
         put(group, "k", "flushed");
         assertThat(store.unflushedBytes()).isGreaterThanOrEqualTo(8);
@@ -213,7 +213,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void whoComesAfterAnOwnerThatWasLostFindsNothingOfIt() {
+    void aNewOwnerSeesNoDataOfAnOwnerLostInAPowerCut() {
         put(store.open("a"), "k", "lost");
         cutPowerAndOpen();
 
@@ -228,7 +228,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void anOwnerThatWasNeverFlushedIsDestroyedForGood() {
+    void anOwnerThatWasNeverFlushedIsDestroyedPermanently() {
         put(store.open("a"), "k", "v");
         store.destroy("a");
 
@@ -255,9 +255,9 @@ public abstract class StoreContractTest {
         assertThat(forward(store.open("b"), Bytes.EMPTY, null)).containsExactly("k=neighbour");
     }
 
-    /** The end of the first one isn't done again to the second. */
+    /** The destruction of the first range must not be repeated on the second. */
     @Test
-    void whoComesBackAfterItsDestructionKeepsWhatWasFlushed() {
+    void anOwnerRecreatedAfterDestructionKeepsItsFlushedData() {
         put(store.open("a"), "k", "first");
         store.flush();
         store.destroy("a");
@@ -295,7 +295,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void aStagedRangeMakesItsOwner() {
+    void aStagedRangeCreatesItsOwner() {
         try (StagedRange staged = store.stage("a")) {
             stage(staged, "k", "v");
             assertThat(store.find("a")).isEmpty();
@@ -306,7 +306,7 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void aStagedRangeThatWasClosedOrInterruptedLeavesTheContent() {
+    void aClosedOrInterruptedStagedRangeLeavesTheContentUnchanged() {
         GroupStore group = store.open("a");
         put(group, "k", "old");
         try (StagedRange staged = store.stage("a")) {
@@ -334,7 +334,7 @@ public abstract class StoreContractTest {
         put(group, "stays", "old");
         View before = group.view();
 
-        try (StagedRange changes = store.amend("a")) {
+        try (StagedRange changes = store.stageChanges("a")) {
             stage(changes, "changed", "new");
             stage(changes, "added", "new");
             WriteBatch batch = changes.batch();
@@ -354,20 +354,20 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void changesThatWereClosedOrInterruptedLeaveTheContent() {
+    void closedOrInterruptedChangesLeaveTheContentUnchanged() {
         GroupStore group = store.open("a");
         put(group, "k", "old");
-        try (StagedRange changes = store.amend("a")) {
+        try (StagedRange changes = store.stageChanges("a")) {
             stage(changes, "k", "given up");
         }
         assertThat(forward(group, Bytes.EMPTY, null)).containsExactly("k=old");
 
-        stage(store.amend("a"), "k", "interrupted");
+        stage(store.stageChanges("a"), "k", "interrupted");
         store.flush();
         cutPowerAndOpen();
 
         assertThat(forward(store.open("a"), Bytes.EMPTY, null)).containsExactly("k=old");
-        assertThatThrownBy(() -> store.amend("unknown")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> store.stageChanges("unknown")).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -379,7 +379,7 @@ public abstract class StoreContractTest {
         for (int round = 0; round < 20; round++) {
             TreeMap<Bytes, Bytes> changed = new TreeMap<>(model);
             boolean isCommitted = random.nextInt(4) > 0;
-            try (StagedRange changes = store.amend("a")) {
+            try (StagedRange changes = store.stageChanges("a")) {
                 for (int batches = random.nextInt(4); batches > 0; batches--) {
                     WriteBatch batch = changes.batch();
                     for (int step = random.nextInt(20); step > 0; step--) {

@@ -20,7 +20,7 @@ class StoreFormatTest {
     }
 
     @Test
-    void directoryWithoutAFormatGetsThisBuilds() throws IOException {
+    void directoryWithoutAFormatGetsTheCurrentFormat() throws IOException {
         StoreFormat.enter(directory);
         assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
 
@@ -50,7 +50,7 @@ class StoreFormatTest {
     }
 
     @Test
-    void newerFormatThatThisBuildMayReadStays() throws IOException {
+    void newerFormatThatThisBuildCanReadIsLeftUnchanged() throws IOException {
         Files.writeString(directory.resolve("format"), "format=8\nlowest_reader=3\n");
 
         StoreFormat.enter(directory);

@@ -19,20 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to streams' leaders for this node's clients, with a short cut: where a leader offers to lend a consumer, and a replica
- * is here, the next pulls are served from that. Any thread.
+ * Routes the requests of this node's clients to stream leaders, with a shortcut: if a leader offers to lease a consumer
+ * and this node has a replica, the following pulls are served from that replica. Thread-safe.
  */
 public final class FollowerReads implements StreamClient {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerReads.class);
 
-    /** For asking, and for giving back. The leader doesn't wait for much longer. */
+    /** Timeout for requesting a lease and for returning it. The leader doesn't wait much longer than this. */
     private static final Duration DEADLINE = Duration.ofMillis(500);
 
     private final String node;
     private final StreamClient leaders;
     private final IntFunction<Optional<Supplier<View>>> followed;
     private final GroupRuntime runtime;
-    private final Map<Key, Borrower> followerReads = new ConcurrentHashMap<>();
+    private final Map<Key, LeaseHolder> followerReads = new ConcurrentHashMap<>();
 
     private volatile boolean isLeaving;
 
@@ -40,7 +40,7 @@ public final class FollowerReads implements StreamClient {
 
     private record HeldPull(Pull pull, Duration deadline, CompletableFuture<StreamResponse> answer) {}
 
-    /** @param followed the views of a stream's replica here; empty where there is none, or this node leads */
+    /** @param followed supplies views of a stream's local replica; empty if there is none or this node is the leader */
     public FollowerReads(
             String node, StreamClient leaders, IntFunction<Optional<Supplier<View>>> followed, GroupRuntime runtime) {
         this.node = node;
@@ -54,7 +54,8 @@ public final class FollowerReads implements StreamClient {
         if (!(request instanceof Pull pull)) {
             return leaders.ask(request, deadline);
         }
-        Borrower borrower = followerReads.isEmpty() ? null : followerReads.get(new Key(pull.stream(), pull.consumer()));
+        LeaseHolder borrower =
+                followerReads.isEmpty() ? null : followerReads.get(new Key(pull.stream(), pull.consumer()));
         return borrower == null ? forward(pull, deadline) : borrower.take(pull, deadline);
     }
 
@@ -68,24 +69,31 @@ public final class FollowerReads implements StreamClient {
         });
     }
 
-    /** It is the client's next pull that asks for the loan: so none of its pulls can reach the leader behind that question. */
+    /**
+     * The lease is only requested at the client's next pull, so that none of the client's pulls can reach the leader
+     * after the lease request.
+     */
     private void expect(Key key, Supplier<View> views) {
-        Borrower borrower = new Borrower(key, views);
+        LeaseHolder borrower = new LeaseHolder(key, views);
         if (followerReads.putIfAbsent(key, borrower) == null) {
             runtime.later(LeasedConsumer.SERVED_NANOS, borrower::endSoon);
         }
     }
 
-    /** This node is about to stop, and borrows no more. Completes once its loans are back, or after {@code atMost}. */
+    /**
+     * Takes no more leases, because this node is about to stop. Completes once all leases are returned, or after {@code
+     * atMost}.
+     */
     public CompletableFuture<?> leave(Duration atMost) {
         isLeaving = true;
-        return CompletableFuture.allOf(
-                        followerReads.values().stream().map(Borrower::endSoon).toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(followerReads.values().stream()
+                        .map(LeaseHolder::endSoon)
+                        .toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** One loan of one consumer, from its offer to its end. */
-    private final class Borrower {
+    /** One lease of one consumer, from the offer until it is returned. */
+    private final class LeaseHolder {
         private final Key key;
         private final Supplier<View> views;
         private final SerialExecutor runner = new SerialExecutor(runtime.pool(), () -> {}, runtime.outbox()::together);
@@ -105,7 +113,7 @@ public final class FollowerReads implements StreamClient {
             OVER
         }
 
-        Borrower(Key key, Supplier<View> views) {
+        LeaseHolder(Key key, Supplier<View> views) {
             this.key = key;
             this.views = views;
         }
@@ -128,10 +136,10 @@ public final class FollowerReads implements StreamClient {
         }
 
         private void advance() {
-            // By the clock, too: after a pause of this process, pulls may come before the timer does.
+            // Check the clock too: after a pause of this process, pulls may arrive before the timer fires.
             isEnding |= isOver();
             if (state == State.OFFERED && !isEnding) {
-                borrow();
+                acquireLease();
             } else if (state != State.ASKED && (isEnding || !serveHeld())) {
                 end();
             }
@@ -141,9 +149,9 @@ public final class FollowerReads implements StreamClient {
             return runtime.nowNanos().getAsLong() - untilNanos >= 0;
         }
 
-        private void borrow() {
+        private void acquireLease() {
             state = State.ASKED;
-            leaders.ask(new StreamRequest.Borrow(key.stream, key.consumer, node), DEADLINE)
+            leaders.ask(new StreamRequest.AcquireLease(key.stream, key.consumer, node), DEADLINE)
                     .whenComplete((response, failure) -> runner.execute(() -> answered(response, failure)));
         }
 
@@ -159,7 +167,7 @@ public final class FollowerReads implements StreamClient {
             advance();
         }
 
-        /** Returns false where something is left for the leader. */
+        /** Returns false if some pulls are left for the leader to serve. */
         private boolean serveHeld() {
             LeasedConsumer borrowed = consumer;
             while (borrowed != null && !held.isEmpty()) {
@@ -182,7 +190,7 @@ public final class FollowerReads implements StreamClient {
             return borrowed != null;
         }
 
-        /** A replica that fails ends the loan, and not the client's reading. */
+        /** A failing replica terminates the lease, but the client keeps reading. */
         private void reading(Runnable read) {
             try {
                 read.run();
@@ -191,12 +199,12 @@ public final class FollowerReads implements StreamClient {
             }
         }
 
-        /** Gives the loan back, and behind it the pulls that are left. */
+        /** Returns the lease, then forwards the remaining pulls to the leader. */
         private void end() {
             if (state != State.OVER) {
                 state = State.OVER;
                 isEnding = true;
-                giveBack();
+                returnLease();
                 followerReads.remove(key, this);
             }
             for (HeldPull next = held.poll(); next != null; next = held.poll()) {
@@ -211,14 +219,14 @@ public final class FollowerReads implements StreamClient {
             }
         }
 
-        private void giveBack() {
+        private void returnLease() {
             LeasedConsumer borrowed = consumer;
             consumer = null;
             if (borrowed == null) {
                 settled.complete(null);
                 return;
             }
-            leaders.ask(borrowed.giveBack(), DEADLINE).whenComplete((response, failure) -> {
+            leaders.ask(borrowed.returnLease(), DEADLINE).whenComplete((response, failure) -> {
                 if (failure != null) {
                     LOG.debug(
                             "can't return a consumer's lease stream={} consumer={}", key.stream, key.consumer, failure);

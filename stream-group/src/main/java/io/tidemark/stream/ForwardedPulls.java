@@ -10,19 +10,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pull requests of this node's clients that wait at leaders on other nodes. They are known there alone: when such a node is
- * gone, its clients here would wait for their whole time. Any thread.
+ * Tracks the pull requests of this node's clients that are waiting at leaders on other nodes. Only the leader holds
+ * such a request, so if its node is lost, the client would otherwise wait until the request expires. Thread-safe.
  */
 final class ForwardedPulls {
-    /** A shorter wait ends by itself before anybody would miss the leader. */
+    /** A shorter request expires before the loss of the leader would be detected. */
     private static final long MIN_EXPIRES_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Beyond it the oldest are forgotten: their clients then wait until their requests expire. */
+    /** Beyond this limit the oldest requests are forgotten, and their clients wait until the requests expire. */
     private static final int MAX = 100_000;
 
     private final Map<Place, Taken> taken = new LinkedHashMap<>();
 
-    /** A request under the same reply subject takes the place of the one before. */
+    /** A request with the same reply subject replaces the previous one. */
     private record Place(int stream, String consumer, String reply) {}
 
     private record Taken(PeerId leader, Pull pull, long expiresAtNanos) {}
@@ -40,7 +40,9 @@ final class ForwardedPulls {
         }
     }
 
-    /** Removes those whose leaders are on other nodes than these, and returns what hasn't expired of them. */
+    /**
+     * Removes the requests whose leaders are not on a reachable node, and returns those of them that haven't expired.
+     */
     synchronized List<Pull> orphans(Set<String> reachable, long nowNanos) {
         List<Pull> orphans = new ArrayList<>();
         taken.values().removeIf(one -> {

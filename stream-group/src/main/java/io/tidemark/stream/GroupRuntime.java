@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * What all hosted groups share.
+ * The threads, clocks and services that all stream groups on this node share.
  *
  * @param pool a few threads for all groups
  * @param timer only wakes the groups up
  * @param nowNanos the monotonic clock
  * @param epochNanos the wall clock
- * @param seeds where leaders' randomness comes from
- * @param origins what mirrors and sources are read from
- * @param post what brings dead letters to other streams
+ * @param seeds supplies the leaders' random seeds
+ * @param origins reads the origin streams of mirrors and sources
+ * @param post sends dead letters to other streams
  */
 public record GroupRuntime(
         Executor pool,
@@ -41,7 +41,7 @@ public record GroupRuntime(
         return seeds.getAsLong();
     }
 
-    /** Whoever doesn't need it any more cancels it: a task keeps what it knows until its time. */
+    /** Cancel a task that is no longer needed: a scheduled task keeps its references alive until it is due. */
     Future<?> later(long delayNanos, Runnable task) {
         try {
             return timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

@@ -33,11 +33,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One group on this node, and its streams: hands on to them what happens in it. Streams come and go while it runs. */
+/**
+ * One Raft group on this node. Dispatches the group's events to its streams, which can be added and removed while the
+ * group runs.
+ */
 final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
-    /** Of more streams, those that nobody uses begin when the other groups' elections have had the processors. */
+    /**
+     * In a group with more streams than this, idle streams start only after the other groups' elections have had the
+     * CPU.
+     */
     private static final int STARTED_AT_ONCE = 32;
 
     private static final long ELECTIONS_NANOS = 750_000_000L;
@@ -50,18 +56,18 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
     private final LeaderWatcher watcher;
     private final Map<Integer, HostedStream> streams = new ConcurrentSkipListMap<>();
 
-    /** By stream that is to leave the group: completes once this replica has applied that. */
+    /** For each stream that is leaving the group, a future that completes once this replica has applied the split. */
     private final Map<Integer, CompletableFuture<Void>> departures = new ConcurrentHashMap<>();
 
-    /** What its streams held when they were last asked; owned by whoever asks. */
+    /** Each stream's storage usage as of the last query; owned by the querying thread. */
     private final Map<Integer, ReplicaUsage> held = new TreeMap<>();
-    /** Streams whose size may have changed since it was looked at. */
+    /** Streams whose size may have changed since it was last read. */
     private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Group<StreamEntry, StreamReply> group;
-    /** True from the first sign of leadership on: what is applied then reaches the leaders. */
+    /** True from the first sign of leadership. Entries applied from then on are passed to the stream leaders. */
     private volatile boolean isLeading;
-    /** From the group's stop here on: Raft may still elect a member that is about to be stopped. */
+    /** True once the group is being stopped here: Raft may still elect a member that is about to stop. */
     private volatile boolean isOver;
 
     HostedGroup(
@@ -99,7 +105,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         return streams.keySet();
     }
 
-    /** Ignored where the stream isn't in this group (any more). */
+    /** Ignored if the stream isn't in this group (any more). */
     void desired(int number, DesiredStream desired) {
         HostedStream stream = streams.get(number);
         if (stream != null) {
@@ -107,7 +113,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
-    /** Gives the stream's leader to {@code use}, on the thread that owns it; null where this node doesn't lead. */
+    /** Passes the stream's leader to {@code use} on the leader's thread, or null if this node isn't the leader. */
     void withLeader(int number, Consumer<@Nullable StreamLeader> use) {
         HostedStream stream = streams.get(number);
         if (stream == null) {
@@ -117,26 +123,26 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
-    /** False where the stream is known to have another retention. */
+    /** False if the stream is known not to use interest retention. */
     boolean mayRetainByInterest(int number) {
         HostedStream stream = streams.get(number);
         return stream == null || stream.mayRetainByInterest();
     }
 
-    /** Null before the group was attached. */
+    /** Null until the group is attached. */
     @Nullable
     Group<StreamEntry, StreamReply> group() {
         return group;
     }
 
-    /** Makes its streams' leaders where this node leads. */
+    /** Creates the streams' leaders if this node leads the group. */
     synchronized void attach(Group<StreamEntry, StreamReply> attached) {
         group = attached;
         changed.addAll(streams.keySet());
         leadIfElected(List.copyOf(streams.values()));
     }
 
-    /** A stream joins. */
+    /** Adds a stream to the group. */
     void add(int number) {
         join(hosted(number), number);
         Group<StreamEntry, StreamReply> attached = group;
@@ -152,12 +158,12 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         leadIfElected(List.of(added));
     }
 
-    /** A stream was deleted, and the group goes on. */
+    /** Removes a deleted stream; the group keeps running. */
     void remove(int number) {
         end(number, HostedStream::deleted);
     }
 
-    /** The stream has left for a group of its own. */
+    /** Removes a stream that has moved to its own group. */
     void left(int number) {
         end(number, HostedStream::follow);
         CompletableFuture<Void> departure = departures.remove(number);
@@ -174,7 +180,10 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
-    /** Completes once this replica has applied that the stream leaves the group: nothing here changes it then. */
+    /**
+     * Completes once this replica has applied the stream's split from the group. After that, this group no longer
+     * changes the stream.
+     */
     CompletableFuture<Void> departure(int stream) {
         CompletableFuture<Void> departure = departures.computeIfAbsent(stream, number -> new CompletableFuture<>());
         lookForDepartures();
@@ -206,26 +215,33 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
     }
 
-    /** One after the other, so that a stream which a client waits for doesn't stand behind thousands of quiet ones. */
+    /**
+     * Starts the leaders one at a time, so that a stream that a client is waiting for doesn't queue behind thousands of
+     * idle ones.
+     */
     private static void startInTurn(Iterator<HostedStream> rest) {
         if (rest.hasNext()) {
             rest.next().withLeader(started -> startInTurn(rest));
         }
     }
 
-    /** Its streams' consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire(StepDownReason why) {
-        return CompletableFuture.allOf(
-                streams.values().stream().map(stream -> stream.retire(why)).toArray(CompletableFuture<?>[]::new));
+    /**
+     * Prepares for another member to serve the streams' consumers. Completes once the log holds the state that the next
+     * leader needs.
+     */
+    CompletableFuture<?> prepareStepDown(StepDownReason why) {
+        return CompletableFuture.allOf(streams.values().stream()
+                .map(stream -> stream.prepareStepDown(why))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** The group stops here: its leaders go. */
+    /** Stops the streams' leaders, because the group is stopping on this node. */
     void detach() {
         isOver = true;
         end(HostedStream::follow);
     }
 
-    /** Its streams were deleted. */
+    /** Called when the group's streams were deleted. */
     void deleted() {
         isOver = true;
         end(HostedStream::deleted);
@@ -241,7 +257,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         streams.values().forEach(stream -> stream.confirm(metaRevision));
     }
 
-    /** Null where the stream isn't configured here yet. One thread at a time, with {@link #held}. */
+    /** Null if the stream isn't configured here yet. Calls of this method and {@link #held} must not overlap. */
     @Nullable
     Storage storage(int stream) {
         if (!held.containsKey(stream)) {
@@ -251,7 +267,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         return known == null ? null : known.storage();
     }
 
-    /** What each of its streams holds here, by number, leader or not. One thread at a time. */
+    /** The storage usage of each local stream replica, leader or not, by stream number. One thread at a time. */
     Map<Integer, ReplicaUsage> held() {
         Group<StreamEntry, StreamReply> attached = group;
         if (attached == null || isOver) {
@@ -259,7 +275,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
         }
         List<Integer> looked = List.copyOf(changed);
         if (!looked.isEmpty()) {
-            looked.forEach(changed::remove); // before the look: what comes during it is looked for the next time
+            looked.forEach(changed::remove); // before reading: a change during the read is picked up next time
             held.keySet().retainAll(streams.keySet());
             look(looked, attached);
         }
@@ -272,7 +288,7 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
                     .filter(streams::containsKey)
                     .forEach(stream -> look(stream, new StreamReader(view, stream)));
         } catch (RuntimeException e) {
-            // It is being stopped, or is damaged: that is another's to say, and no other stream's trouble.
+            // The group is stopping or corrupt. That is reported elsewhere and must not affect other streams.
             LOG.debug("can't read a stream's storage usage group={}", name, e);
             changed.addAll(numbers);
         }
@@ -287,12 +303,12 @@ final class HostedGroup implements GroupListener<StreamReply, StreamEffect> {
             long deadLetters = reader.deadLetterBytes();
             held.put(stream, new ReplicaUsage(storage, reader.bytes() + staged, deadLetters));
             if (staged + deadLetters > 0) {
-                changed.add(stream); // They may go without an effect.
+                changed.add(stream); // These bytes can be freed without an effect.
             }
         }
     }
 
-    // ---- what the group says
+    // ---- group events
 
     @Override
     public void applied(Position position, List<Outcome<StreamReply, StreamEffect>> outcomes) {

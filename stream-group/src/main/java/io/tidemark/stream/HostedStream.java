@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream on this node: its leader, which exists while this node leads the stream's group, and the serial executor that
- * owns it. Any thread may call.
+ * One stream on this node: its leader, which exists while this node leads the stream's group, and the serial executor
+ * that owns the leader. Thread-safe.
  */
 final class HostedStream {
     private static final Logger LOG = LoggerFactory.getLogger(HostedStream.class);
@@ -46,18 +46,18 @@ final class HostedStream {
     // Owned by the runner.
     private @Nullable StreamLeader leader;
     private @Nullable DesiredStream desired;
-    /** Null while this node doesn't lead. */
+    /** Null while this node isn't the leader. */
     private @Nullable Group<StreamEntry, StreamReply> led;
 
     private long scheduledAtNanos = Long.MAX_VALUE;
     private Future<?> scheduled = CompletableFuture.completedFuture(null);
 
-    /** Whether the leader here has found in the log what is wanted. */
+    /** Whether the local leader has found the desired state in the log. */
     private volatile boolean isReady;
 
     private volatile boolean mayRetainByInterest = true;
 
-    /** Proposes a command, or refuses it where there is no room for the messages that it brings along. */
+    /** Proposes a command, or rejects it if there is no room for the messages it carries. */
     interface Guard {
         CompletableFuture<StreamReply> propose(
                 StreamCommand command, Function<StreamCommand, CompletableFuture<StreamReply>> propose);
@@ -73,8 +73,8 @@ final class HostedStream {
     }
 
     /**
-     * This node leads the stream's group. Its leader starts, in the place of one of an earlier term, as soon as anything else
-     * is asked of the stream.
+     * Called when this node becomes the leader of the stream's group. The stream's leader starts lazily with the
+     * stream's next task, and replaces any leader of an earlier term.
      */
     void lead(Group<StreamEntry, StreamReply> group) {
         runner.defer(() -> {
@@ -84,12 +84,12 @@ final class HostedStream {
         });
     }
 
-    /** This node doesn't lead the group any more, or it stops here. */
+    /** Called when this node no longer leads the group, or the group stops here. */
     void follow() {
         end(StreamLeader::stepDown);
     }
 
-    /** The stream was deleted: what waits at its consumers hears that. */
+    /** Called when the stream was deleted; requests waiting at its consumers are notified. */
     void deleted() {
         end(StreamLeader::removed);
     }
@@ -101,20 +101,23 @@ final class HostedStream {
         });
     }
 
-    /** Its consumers are served by another member soon: completes once the log has what that one should know. */
-    CompletableFuture<?> retire(StepDownReason why) {
+    /**
+     * Prepares for another member to serve the consumers. Completes once the log holds the state that the next leader
+     * needs.
+     */
+    CompletableFuture<?> prepareStepDown(StepDownReason why) {
         CompletableFuture<Void> retired = new CompletableFuture<>();
         withLeader(present -> {
             if (present == null) {
                 retired.complete(null);
             } else {
-                present.retire(why, nowNanos(), () -> retired.complete(null));
+                present.prepareStepDown(why, nowNanos(), () -> retired.complete(null));
             }
         });
         return retired;
     }
 
-    /** What the meta group wants; an older image's is ignored. */
+    /** Sets the desired state from the meta group; the state of an older meta image is ignored. */
     void desired(DesiredStream newDesired) {
         runner.execute(() -> {
             if (desired == null || desired.metaRevision() <= newDesired.metaRevision()) {
@@ -124,8 +127,9 @@ final class HostedStream {
     }
 
     /**
-     * What is wanted is still wanted in an image of that revision, which comes behind all that this stream was told of older
-     * ones. Matters to a stream that its group has yet to take in: it doesn't by an image that is older than its last drop.
+     * Confirms that the desired state is unchanged in the meta image of this revision. Is called after all updates from
+     * older images. This matters for a stream that its group has yet to admit: the group rejects an image that is older
+     * than its last drop.
      */
     void confirm(long metaRevision) {
         if (!isReady) {
@@ -145,17 +149,17 @@ final class HostedStream {
         }
     }
 
-    /** False where the stream is known to have another retention. */
+    /** False if the stream is known not to use interest retention. */
     boolean mayRetainByInterest() {
         return mayRetainByInterest;
     }
 
-    /** Gives the stream's leader to {@code use}; null where this node doesn't lead. */
+    /** Passes the stream's leader to {@code use}, or null if this node isn't the leader. */
     void withLeader(Consumer<@Nullable StreamLeader> use) {
         runner.execute(() -> use.accept(leader));
     }
 
-    /** What applied commands want its leader to know, in order. */
+    /** Passes the effects of applied commands to the leader, in order. */
     void applied(List<StreamEffect> effects) {
         runner.defer(() -> {
             wakeups.heard();
@@ -165,7 +169,7 @@ final class HostedStream {
                 }
             }
         });
-        if (!wakeups.outlasts(effects)) {
+        if (!wakeups.canDefer(effects)) {
             runner.wake();
         }
     }
@@ -251,7 +255,7 @@ final class HostedStream {
         }
     }
 
-    /** A leader that fails is built again from the replicated state, a little later. */
+    /** A leader that fails is rebuilt from the replicated state after a short delay. */
     private long advance(StreamLeader present) {
         try {
             present.advance(nowNanos());
@@ -270,7 +274,7 @@ final class HostedStream {
         }
     }
 
-    /** In place of what was scheduled before: one that is left would keep all of a deleted stream until then. */
+    /** Replaces the previous timer, which would otherwise keep a deleted stream in memory until it fires. */
     private void schedule(long deadlineNanos) {
         scheduled.cancel(false);
         scheduledAtNanos = deadlineNanos;

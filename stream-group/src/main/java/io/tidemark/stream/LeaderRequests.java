@@ -40,10 +40,13 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests to streams that this node leads: by a proposal, by the stream's leader, or from a view. Any thread. */
+/**
+ * Handles requests to the streams that this node leads: by proposing a command, by calling the stream's leader, or by
+ * reading a view. Thread-safe.
+ */
 final class LeaderRequests {
     private static final int MAX_SUBJECTS = 100_000;
-    /** A longer list of deleted sequences is more than a client's connection holds. */
+    /** A longer list of deleted sequences would exceed the buffer of a client's connection. */
     private static final int MAX_DELETED = 5_000_000;
 
     private final GroupRuntime runtime;
@@ -58,7 +61,7 @@ final class LeaderRequests {
         this.isHosted = isHosted;
     }
 
-    /** Says {@link StreamResponse.NotNow} where this node doesn't lead. */
+    /** Responds with {@link StreamResponse.NotNow} if this node isn't the leader. */
     CompletableFuture<StreamResponse> answer(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, StreamRequest request) {
         CompletableFuture<StreamResponse> response;
@@ -66,7 +69,7 @@ final class LeaderRequests {
             response = usage.guard(
                     hosted, submit.stream(), submit.frame(), frame -> propose(group, submit.stream(), frame));
             if (!(submit.frame().operation() instanceof FrameOperation.Append)) {
-                // Who hears that messages are removed doesn't get them from a borrower's older view.
+                // A client that was told that messages are removed must not get them from a leaseholder's older view.
                 response = response.thenCompose(
                         done -> leasesBack(hosted, submit.stream(), List.of()).thenApply(back -> done));
             }
@@ -91,7 +94,7 @@ final class LeaderRequests {
                         return new StreamResponse.NotNow(
                                 Reason.NOT_HOSTED, "stream " + stream + " has left this group", null);
                     }
-                    // "Unknown" is final to who asks, and a new stream's log learns of it a moment later than its
+                    // The caller treats "unknown" as final, but a new stream reaches its log slightly later than its
                     // nodes.
                     return reply instanceof StreamReply.UnknownStream && isHosted.test(stream)
                             ? new StreamResponse.NotNow(
@@ -115,10 +118,10 @@ final class LeaderRequests {
                             () -> answer.accept(leader.isStopped() ? notLeader(group) : take(leader, pull)),
                             () -> answer.accept(notNow(logIsBehind(pull.stream())))));
         }
-        if (request instanceof StreamRequest.Borrow borrow) {
-            return lease(hosted, group, borrow);
+        if (request instanceof StreamRequest.AcquireLease acquireLease) {
+            return lease(hosted, group, acquireLease);
         }
-        if (request instanceof StreamRequest.GiveBack back) {
+        if (request instanceof StreamRequest.ReturnLease back) {
             return tell(hosted, group, request, leader -> {
                 leader.leases().takeBack(back, now());
                 return true;
@@ -157,20 +160,20 @@ final class LeaderRequests {
         return leader.leases().isOffered(pull.consumer()) ? new StreamResponse.Leasable() : taken(isKnown);
     }
 
-    /** Answers and messages take different ways to a node: the loan must not overtake what was delivered before it. */
+    /** Responses and messages take different paths to a node: the lease must not overtake earlier deliveries. */
     private CompletableFuture<StreamResponse> lease(
-            HostedGroup hosted, Group<StreamEntry, StreamReply> group, StreamRequest.Borrow borrow) {
+            HostedGroup hosted, Group<StreamEntry, StreamReply> group, StreamRequest.AcquireLease acquireLease) {
         return whenReady(
                         hosted,
                         group,
-                        borrow,
-                        (leader, answer) -> leader.leases().lease(borrow.consumer(), now(), answer))
+                        acquireLease,
+                        (leader, answer) -> leader.leases().lease(acquireLease.consumer(), now(), answer))
                 .thenCompose(response -> response instanceof StreamResponse.Leased
-                        ? runtime.outbox().heardBy(borrow.node()).thenApply(heard -> response)
+                        ? runtime.outbox().heardBy(acquireLease.node()).thenApply(heard -> response)
                         : CompletableFuture.completedFuture(response));
     }
 
-    /** Completes once the present loans of the consumers of these names (none: all) have ended. */
+    /** Completes once the current leases of the named consumers (of all, if the list is empty) are over. */
     private static CompletableFuture<?> leasesBack(HostedGroup hosted, int stream, List<String> names) {
         CompletableFuture<Void> back = new CompletableFuture<>();
         hosted.withLeader(stream, leader -> {
@@ -189,7 +192,7 @@ final class LeaderRequests {
         MessageSelector desired = read.selector();
         hosted.withLeader(read.stream(), leader -> {
             if (leader == null) {
-                waited.complete(OptionalLong.empty()); // the read says who leads
+                waited.complete(OptionalLong.empty()); // the read reports the current leader
             } else {
                 leader.await(desired.sequence(), desired.subjects(), now(), waited::complete);
             }
@@ -218,7 +221,7 @@ final class LeaderRequests {
         });
     }
 
-    /** A key's value, where that needs no disk and no walk: else null. */
+    /** Reads a key's value if that needs no disk access and no scan; otherwise returns null. */
     private static @Nullable StreamResponse inMemory(
             View view, Function<Reads, StreamReader> readerOf, ReadMessages read) {
         MessageSelector selector = read.selector();
@@ -244,13 +247,13 @@ final class LeaderRequests {
         }
         StreamResponse.Messages found = new MessageReads(reader, read.selector()).read();
         if (found.lastSequence() == 0 && reader.config() == null) {
-            // It may have left and been dropped before this node's image says so.
+            // The stream may have moved and been dropped before this node's meta image shows it.
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + read.stream() + " isn't in this group's log");
         }
         return found;
     }
 
-    /** Gives the request to the stream's leader. */
+    /** Passes the request to the stream's leader. */
     private static CompletableFuture<StreamResponse> tell(
             HostedGroup hosted,
             Group<StreamEntry, StreamReply> group,
@@ -283,7 +286,10 @@ final class LeaderRequests {
         return response;
     }
 
-    /** Answers behind the clients' confirmations, so that who asks can offer the acks to the next leader until then. */
+    /**
+     * Responds only after the acks are confirmed to the clients, so that until then the caller can resend them to the
+     * next leader.
+     */
     private void take(
             StreamLeader leader,
             Group<StreamEntry, StreamReply> group,
@@ -305,14 +311,17 @@ final class LeaderRequests {
                 : new StreamResponse.Refused(JetStreamApiError.CONSUMER_NOT_FOUND.rejected());
     }
 
-    /** Completes once the stream's log holds what the meta group wanted at that revision. */
+    /** Completes once the stream's log holds the desired state of that meta revision. */
     CompletableFuture<StreamLeader> applied(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, long revision) {
         return reached(
                 hosted, group, stream, (leader, then, turnedAway) -> leader.whenApplied(revision, then, turnedAway));
     }
 
-    /** As {@link #applied}; also waits a moment for a removal in steps, which the stream's counts follow. */
+    /**
+     * Like {@link #applied}, but also waits briefly for an incremental removal, because the stream's counts follow its
+     * steps.
+     */
     private CompletableFuture<StreamLeader> counted(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, long revision) {
         return reached(
@@ -327,7 +336,7 @@ final class LeaderRequests {
         void begin(StreamLeader leader, Runnable then, Runnable turnedAway);
     }
 
-    /** Completes once the leader has recorded the acks that it holds, and the wait is over. */
+    /** Completes once the leader has recorded its buffered acks and {@code wait} has finished. */
     private CompletableFuture<StreamLeader> reached(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, int stream, Wait wait) {
         CompletableFuture<StreamLeader> reached = new CompletableFuture<>();
@@ -361,7 +370,7 @@ final class LeaderRequests {
         };
     }
 
-    /** What has left goes on elsewhere: this group knows only how it was. */
+    /** A stream that has left continues in another group; this group only has its stale state. */
     private static void checkPresent(Reads reads, int stream) {
         if (GroupSplit.isDone(reads, stream)) {
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + stream + " has left this group");
@@ -395,7 +404,7 @@ final class LeaderRequests {
                 group.status());
     }
 
-    /** Only the leader knows how far it is with copying others. */
+    /** Only the leader knows the progress of the mirror or the sources. */
     private static CompletableFuture<StreamResponse> withOrigins(HostedGroup hosted, int stream, StreamResponse found) {
         if (!(found instanceof StreamResponse.StreamStatus status)
                 || status.config().origins().isEmpty()) {
@@ -432,7 +441,7 @@ final class LeaderRequests {
         return new UnavailableException(Reason.NOT_LEADER, "not the leader", leaderOf(group));
     }
 
-    /** Nothing was done: who asks may offer the request again, to the same leader, until its deadline. */
+    /** Nothing was done, so the caller may retry at the same leader until its deadline. */
     private static UnavailableException logIsBehind(int stream) {
         return new UnavailableException(Reason.OVERLOADED, "the log of stream " + stream + " lacks what is wanted");
     }

@@ -6,23 +6,23 @@ import io.tidemark.stream.command.StreamResponse;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of this node, as {@link RoutedStreamClient} asks them. Any thread. */
+/** The streams of this node, as {@link RoutedStreamClient} sees them. Thread-safe. */
 public interface LocalStreams {
-    /** True where a replica of the stream is on this node. */
+    /** Whether this node has a replica of the stream. */
     boolean hosts(int stream);
 
     /**
-     * Answers as the stream's leader; {@link StreamResponse.NotNow} where this node isn't. May fail with {@link
-     * io.tidemark.raft.UnavailableException}.
+     * Handles the request as the stream's leader, or responds with {@link StreamResponse.NotNow} if this node isn't the
+     * leader. May fail with {@link io.tidemark.raft.UnavailableException}.
      */
     CompletableFuture<StreamResponse> handle(StreamRequest request);
 
-    /** Tells {@code watcher} from now on which node leads each of this node's streams. */
+    /** Registers {@code watcher} for leader changes of this node's streams. */
     void watchLeaders(LeaderWatcher watcher);
 
-    /** Is told who leads a stream, on the group's own thread: it must not block. */
+    /** Receives a stream's new leader. Runs on the group's own thread and must not block. */
     interface LeaderWatcher {
-        /** {@code leader} is null where this node leads. */
+        /** {@code leader} is null if this node is the leader. */
         void leads(int stream, @Nullable PeerId leader);
     }
 }

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads messages out of one view, as a selector says. */
+/** Reads the messages that a selector specifies from one view. */
 final class MessageReads {
-    /** nats-server answers no more than this many last messages at once. */
+    /** nats-server returns at most this many last messages per request. */
     private static final int MAX_LASTS = 1024;
 
-    /** Over so many sequences the lag of a copy is counted exactly. */
+    /** The lag of a mirror or source is counted exactly up to this many sequences. */
     private static final int MAX_COUNTED = 20_000;
 
     private final StreamReader reader;
@@ -57,12 +57,12 @@ final class MessageReads {
                 bytes += bytesOf(message);
             }
         }
-        // Only the answer to a batch says how many follow, and none follows one that isn't full.
+        // Only a batch response reports the number of pending messages, and that is 0 if the batch isn't full.
         boolean isFull = selector.batch() > 0 && (found.size() == selector.batch() || !hasRoom(bytes));
         return new Messages(found, isFull ? following(found) : 0, lastSequence, 0);
     }
 
-    /** A stream that copies this one reads page after page: far from the end, its lag is estimated by the page. */
+    /** A mirror or source reads page after page. Far from the end, its lag is extrapolated from the current page. */
     private long following(List<StoredMessage> page) {
         long last = page.get(page.size() - 1).sequence();
         long sequences = lastSequence - last;

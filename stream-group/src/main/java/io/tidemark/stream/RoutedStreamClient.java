@@ -29,21 +29,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds streams' leaders: whoever answered last is asked first, then whom a refusal names, then the replica here, then the
- * others in turn. The first attempt leaves on the caller's thread, so that it stays behind what the caller sent to that node before.
+ * Routes requests to stream leaders. It tries the node that answered last, then the leader named in a refusal, then the
+ * local replica, then the other replicas in turn. The first attempt is sent on the caller's thread, so that it stays
+ * ordered after the caller's earlier requests to that node.
  *
- * <p>A leader that is paused or cut off doesn't answer, and its link breaks only after a while. So what waits for it ends
- * as soon as a replica here knows another one: reads and awaited acks are offered again, all else has an unknown outcome. What pauses between
- * two attempts goes on at once. What is for a stream that was deleted is refused.
+ * <p>A paused or partitioned leader doesn't answer, and its link breaks only after a while. So attempts in flight to it
+ * are abandoned as soon as a local replica learns of another leader: reads and awaited acks are retried, and all other
+ * requests fail with an unknown outcome. Requests that are backing off are retried at once. Requests for a deleted
+ * stream are rejected.
  */
 public final class RoutedStreamClient implements StreamClient {
-    /** Where this node has a replica, one in so many attempts goes to another node: the replica may not know the leader. */
+    /**
+     * If this node has a replica, one in this many attempts goes to another node, because the replica may not know the
+     * leader.
+     */
     private static final int ELSEWHERE_EVERY = 4;
 
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How late a request may end whose time is over: a timer of its own for each would cost a wake-up each. */
+    /** How late a request may time out. A timer per request would cost one wake-up each. */
     private static final long DEADLINE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final PeerId self;
@@ -54,7 +59,7 @@ public final class RoutedStreamClient implements StreamClient {
     private final Map<Integer, PeerId> leaders = new ConcurrentHashMap<>();
     private final ForwardedPulls takenPulls = new ForwardedPulls();
 
-    /** The leaders that waiting requests have yet to hear of. */
+    /** New leaders that haven't been announced to the waiting requests yet. */
     private final Map<Integer, PeerId> news = new ConcurrentHashMap<>();
 
     private final AtomicBoolean newsScheduled = new AtomicBoolean();
@@ -87,7 +92,7 @@ public final class RoutedStreamClient implements StreamClient {
         }
     }
 
-    /** In one look at what waits, however many streams a group's election concerns. */
+    /** Takes a single pass over the waiting requests, however many streams a group's election affects. */
     private void spreadNews() {
         newsScheduled.set(false);
         Map<Integer, PeerId> told = new HashMap<>();
@@ -97,8 +102,8 @@ public final class RoutedStreamClient implements StreamClient {
     }
 
     /**
-     * Removes and returns the pull requests that waited at leaders on other nodes than these: whoever sent them is to hear that
-     * nothing comes any more.
+     * Removes and returns the pull requests that were waiting at leaders on unreachable nodes. Their clients must be
+     * told that no more messages will arrive.
      */
     public List<Pull> orphanedPulls(Set<String> reachable) {
         return takenPulls.orphans(reachable, System.nanoTime());
@@ -131,7 +136,7 @@ public final class RoutedStreamClient implements StreamClient {
         }
     }
 
-    /** One request until its answer. Attempts follow one another; the deadline may end it between them. */
+    /** One request, until it is answered. Attempts run one at a time; the deadline may pass between them. */
     private final class Exchange {
         private volatile StreamRequest request;
         private final long deadlineAtNanos;
@@ -184,7 +189,7 @@ public final class RoutedStreamClient implements StreamClient {
             }
             List<PeerId> candidates = placements.of(request.stream());
             boolean here = local.hosts(request.stream());
-            // A replica here knows the leader as soon as anybody; others may be silent.
+            // A local replica learns the leader as early as any other, and remote nodes may be unresponsive.
             if (here && attempts % ELSEWHERE_EVERY != ELSEWHERE_EVERY - 1) {
                 return self;
             }
@@ -236,8 +241,8 @@ public final class RoutedStreamClient implements StreamClient {
             if (follow) {
                 leaders.put(request.stream(), named);
             } else if (target != null && named == null && refusal.reason() != Reason.OVERLOADED) {
-                // One that names itself isn't ready yet. Whoever else would be asked instead may be cut off, and
-                // silent.
+                // A node that names itself as leader just isn't ready yet, so keep it: another node may be partitioned
+                // and never answer.
                 leaders.remove(request.stream(), target);
             }
             if (!refusal.certainlyNotProposed() && !keepRepeatable()) {
@@ -248,7 +253,7 @@ public final class RoutedStreamClient implements StreamClient {
             retry(follow && attempts == 1 ? 0 : backoffNanos());
         }
 
-        /** Leaves of the request what may be done twice. False where that is nothing. */
+        /** Reduces the request to its idempotent part. Returns false if there is none. */
         private boolean keepRepeatable() {
             Acks again = request instanceof Acks acks ? acks.repeatable() : null;
             if (again != null) {
@@ -259,7 +264,7 @@ public final class RoutedStreamClient implements StreamClient {
             return request instanceof DescribeStream
                     || request instanceof DescribeConsumers
                     || request instanceof ReadMessages
-                    || request instanceof StreamRequest.GiveBack;
+                    || request instanceof StreamRequest.ReturnLease;
         }
 
         private void retry(long afterNanos) {
@@ -276,7 +281,7 @@ public final class RoutedStreamClient implements StreamClient {
             return Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << Math.min(10, attempts));
         }
 
-        /** Between attempts nothing is out: the refusal stands. Otherwise nobody knows. */
+        /** Between attempts nothing is in flight, so the last refusal stands. Otherwise the outcome is unknown. */
         private void expire() {
             Attempt last = current;
             if (last != null) {
@@ -291,7 +296,7 @@ public final class RoutedStreamClient implements StreamClient {
         }
     }
 
-    /** Ends with its time, or with the news who leads. */
+    /** The backoff between two attempts. It lasts until its timer fires or a new leader is announced. */
     private final class Pause {
         private final Exchange exchange;
         private final AtomicBoolean ended = new AtomicBoolean();
@@ -307,7 +312,7 @@ public final class RoutedStreamClient implements StreamClient {
 
         void hear(Map<Integer, PeerId> elected) {
             if (elected.containsKey(exchange.request.stream()) && end()) {
-                // Elected just now, it may need a moment to be ready: not as long a one as the pauses had become.
+                // A newly elected leader may need a moment to get ready, but less than the accumulated backoff.
                 exchange.attempts = 0;
                 exchange.attempt();
             }
@@ -325,7 +330,10 @@ public final class RoutedStreamClient implements StreamClient {
         }
     }
 
-    /** A call to one node. What comes first counts: its answer, or the news that another node leads. */
+    /**
+     * A call to one node. It is decided by the node's response or by the announcement of another leader, whichever
+     * comes first.
+     */
     private final class Attempt {
         private final Exchange exchange;
         private final PeerId target;
@@ -352,7 +360,10 @@ public final class RoutedStreamClient implements StreamClient {
             });
         }
 
-        /** The news came after the target was chosen: it might be silent for ever, and nobody would tell again. */
+        /**
+         * The leader changed after the target was chosen. The target might never answer, and the change isn't announced
+         * again.
+         */
         private void superseded(PeerId leader) {
             if (end()) {
                 exchange.refused(

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one at a time, in order, on threads of a shared pool, and something after each run of them. Any thread may add
- * tasks.
+ * Runs tasks one at a time, in order, on the threads of a shared pool, and calls a hook after each batch of tasks. Any
+ * thread may add tasks.
  */
 final class SerialExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
@@ -24,7 +24,7 @@ final class SerialExecutor implements Executor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private boolean isScheduled;
 
-    /** @param frame runs what it is given at once; gets each task, and what comes after them */
+    /** @param frame wraps each task and the {@code afterRun} hook; must run its argument immediately */
     SerialExecutor(Executor pool, Runnable afterRun, Consumer<Runnable> frame) {
         this.pool = pool;
         this.afterRun = afterRun;
@@ -43,7 +43,7 @@ final class SerialExecutor implements Executor {
         pool.execute(this::run);
     }
 
-    /** Has the tasks run that were deferred. */
+    /** Schedules a run for the deferred tasks. */
     void wake() {
         synchronized (lock) {
             if (isScheduled || tasks.isEmpty()) {
@@ -54,7 +54,10 @@ final class SerialExecutor implements Executor {
         pool.execute(this::run);
     }
 
-    /** Adds a task that waits until another one is added, or a run under way reaches it. */
+    /**
+     * Adds a task without scheduling a run. The task waits until another one is submitted or a run in progress reaches
+     * it.
+     */
     void defer(Runnable task) {
         synchronized (lock) {
             tasks.addLast(task);

@@ -6,8 +6,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the pages that were read for a node's mirrors and sources, and wait for their leaders' threads. One message can wake
- * thousands of sources at once. A page that doesn't fit is dropped, and its source reads it again. Any thread.
+ * Limits the memory of pages that were read for a node's mirrors and sources and are queued for their leaders' threads.
+ * One message can wake thousands of sources at once. A page that doesn't fit is dropped, and its source reads it again.
+ * Thread-safe.
  */
 final class SourcePageBudget {
     private final long maxBytes;
@@ -17,7 +18,9 @@ final class SourcePageBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** @param runner runs its tasks in their order; one of them gives the page to {@code then}, or says why it was dropped */
+    /**
+     * @param runner runs tasks in order; one task passes {@code then} the page, or the reason why the page was dropped
+     */
     void hand(
             SourceStreams.Page page,
             Executor runner,
@@ -35,8 +38,8 @@ final class SourcePageBudget {
             try {
                 then.accept(page, null);
             } finally {
-                runner.execute(() -> giveBack(
-                        size)); // After the answer to a proposal that was refused at once, which holds the page.
+                // Runs after the reply to an immediately rejected proposal, which still references the page.
+                runner.execute(() -> returnLease(size));
             }
         });
     }
@@ -47,7 +50,7 @@ final class SourcePageBudget {
         return fits;
     }
 
-    private synchronized void giveBack(long size) {
+    private synchronized void returnLease(long size) {
         bytes -= size;
     }
 }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much the streams of this node hold, by storage, against the node's limits. A leader asks before it proposes an append,
- * so it must cost little: the sum is taken anew when what was offered since could have reached the limit, else now and then,
- * and only of the groups that have changed. Any thread.
+ * Tracks how much this node's streams store, by storage type, and enforces the node's limits. A leader checks before it
+ * proposes an append, so the check must be cheap: the total is recomputed when the bytes offered since the last time
+ * could have reached the limit, otherwise periodically, and only changed groups are read again. Thread-safe.
  */
 final class StoreUsage {
     private static final Logger LOG = LoggerFactory.getLogger(StoreUsage.class);
@@ -42,7 +42,7 @@ final class StoreUsage {
     private final Collection<HostedGroup> groups;
     private final LongSupplier nowNanos;
     private final Map<Storage, Long> used = new EnumMap<>(Storage.class);
-    /** That part of {@link #used}; see {@link AccountQuota#claimDeadLetters}. */
+    /** The part of {@link #used} that is dead letters; see {@link AccountQuota#claimDeadLetters}. */
     private final Map<Storage, Long> deadLetters = new EnumMap<>(Storage.class);
 
     private final Map<Storage, Long> offered = new EnumMap<>(Storage.class);
@@ -52,9 +52,9 @@ final class StoreUsage {
     private boolean hasSaid;
 
     /**
-     * @param diskFull whether the disk has no room for messages, whatever the limits say
-     * @param accounts asked where the node has room
-     * @param groups those of this node, as of now whenever they are asked
+     * @param diskFull whether the disk has no room for messages, regardless of the limits
+     * @param accounts consulted only if the node has room
+     * @param groups a live view of this node's groups
      */
     StoreUsage(
             StoreLimits limits,
@@ -69,7 +69,7 @@ final class StoreUsage {
         this.nowNanos = nowNanos;
     }
 
-    /** Proposes the command, where there is room for all messages that it brings along. */
+    /** Proposes the command if there is room for all the messages it carries. */
     <T> CompletableFuture<T> guard(
             HostedGroup group,
             int stream,
@@ -80,7 +80,7 @@ final class StoreUsage {
         if (messages == null) {
             return propose.get();
         }
-        boolean areDeadLetters = command instanceof StreamCommand.Receive;
+        boolean areDeadLetters = command instanceof StreamCommand.ReceiveDeadLetters;
         if (isExceeded(group, stream, messages, areDeadLetters)) {
             return CompletableFuture.completedFuture(
                     refused.apply(JetStreamApiError.INSUFFICIENT_RESOURCES.rejected()));
@@ -99,8 +99,9 @@ final class StoreUsage {
     }
 
     /**
-     * Proposes what publishers sent. In the place of messages without room comes an empty frame, as a number is never skipped;
-     * of an account that is full, those that were stored before are still answered as such.
+     * Proposes a frame from publishers. If there is no room for its messages, an empty frame is proposed instead,
+     * because frame numbers must have no gaps. If only the account is full, duplicates of stored messages are still
+     * acknowledged as duplicates.
      */
     <T> CompletableFuture<T> guard(
             HostedGroup group, int stream, Frame frame, Function<Frame, CompletableFuture<T>> propose) {
@@ -122,13 +123,16 @@ final class StoreUsage {
                         .whenComplete((done, failure) -> claim.release());
     }
 
-    /** A {@code Free} lets schedules publish, so it says how much room there is. Other commands stay as they are. */
+    /**
+     * Adds the available room to a {@code Free} command, which lets schedules publish. Other commands are returned
+     * unchanged.
+     */
     StreamCommand withRoom(HostedGroup group, int stream, StreamCommand command) {
-        if (!(command instanceof StreamCommand.Free free)) {
+        if (!(command instanceof StreamCommand.Maintain free)) {
             return command;
         }
         long room = Math.min(room(group, stream), accounts.roomForSchedules(stream));
-        return room < AMPLE_BYTES ? new StreamCommand.Free(free.limit(), free.zones(), room) : free;
+        return room < AMPLE_BYTES ? new StreamCommand.Maintain(free.limit(), free.zones(), room) : free;
     }
 
     private synchronized long room(HostedGroup group, int stream) {
@@ -151,30 +155,33 @@ final class StoreUsage {
         return Math.max(0, limits.bytes(storage) - used.getOrDefault(storage, 0L));
     }
 
-    /** What this node's replica of the stream holds; empty where nobody knows yet. */
+    /** The usage of this node's replica of the stream; empty if not known yet. */
     synchronized Optional<ReplicaUsage> held(HostedGroup group, int stream) {
         return Optional.ofNullable(group.held().get(stream));
     }
 
     private static @Nullable MessageBlock messages(StreamCommand command) {
-        if (command instanceof StreamCommand.Place place) {
+        if (command instanceof StreamCommand.AppendAtSequences place) {
             return place.messages();
         }
-        if (command instanceof StreamCommand.Receive receive) {
+        if (command instanceof StreamCommand.ReceiveDeadLetters receive) {
             return receive.messages();
         }
-        // One without messages only says how far the source was copied.
-        return command instanceof StreamCommand.Take take && take.messages().count() > 0 ? take.messages() : null;
+        // A {@code Take} without messages only records the position in the source.
+        return command instanceof StreamCommand.AppendSourced take
+                        && take.messages().count() > 0
+                ? take.messages()
+                : null;
     }
 
     /**
-     * Whether the streams of this one's storage hold more than they may: what would go beyond the limit itself still goes in,
-     * as in nats-server. Otherwise the bytes count as offered.
+     * Whether the streams with this stream's storage type exceed the limit. The write that crosses the limit is still
+     * accepted, as in nats-server. If the limit isn't exceeded, the bytes are counted as offered.
      */
     private synchronized boolean isExceeded(
             HostedGroup group, int stream, MessageBlock messages, boolean areDeadLetters) {
         if (diskFull.getAsBoolean()) {
-            return true; // Streams in memory are on it, too.
+            return true; // Memory streams are stored on disk too.
         }
         Storage storage = limits.equals(StoreLimits.UNLIMITED) ? null : group.storage(stream);
         if (storage == null || limits.bytes(storage) == Long.MAX_VALUE) {

@@ -6,14 +6,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Brings requests to streams' leaders, here or on other nodes. Any thread; requests of one thread to one leader arrive in
- * order as long as it leads.
+ * Sends requests to stream leaders, local or remote. Thread-safe; one thread's requests to one leader arrive in order
+ * as long as that node remains the leader.
  */
 public interface StreamClient {
     /**
-     * Asks the stream's leader. While nobody leads, or where the asked one certainly did nothing, it looks for the leader and
-     * asks again until the deadline; then, and where the outcome is unknown, the future fails with {@link
-     * io.tidemark.raft.UnavailableException}. {@link StreamResponse.NotNow} never comes out of it.
+     * Sends the request to the stream's leader. While there is no leader, or if the addressed node certainly did
+     * nothing, the client looks for the leader and retries until the deadline. At the deadline, or if the outcome is
+     * unknown, the future fails with {@link io.tidemark.raft.UnavailableException}. The result is never {@link
+     * StreamResponse.NotNow}.
      */
     CompletableFuture<StreamResponse> ask(StreamRequest request, Duration deadline);
 }

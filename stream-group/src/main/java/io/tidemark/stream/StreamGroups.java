@@ -39,8 +39,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream groups of this node: runs their leaders' services, and finds the group that a request is for.
- * Any thread.
+ * The stream groups of this node: runs their leaders' services and dispatches each request to its group. Thread-safe.
  */
 public final class StreamGroups implements LocalStreams {
     private final GroupRuntime runtime;
@@ -58,9 +57,9 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /**
-     * @param limits of what the streams of this node hold; the leaders here refuse messages beyond them
-     * @param diskFull whether the disk has no room for messages: the leaders here refuse them then, too
-     * @param accounts what the streams' accounts have room for
+     * @param limits the storage limits of this node; local leaders reject messages beyond them
+     * @param diskFull whether the disk has no room for messages, in which case local leaders also reject them
+     * @param accounts the quotas of the streams' accounts
      */
     public StreamGroups(GroupRuntime runtime, StoreLimits limits, BooleanSupplier diskFull, AccountQuota accounts) {
         this.runtime = runtime;
@@ -69,7 +68,7 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /**
-     * How to run a group that carries these streams; start it, then {@link #attach} it.
+     * Returns the spec of a group that holds these streams. Start the group, then {@link #attach} it.
      *
      * @param initialMembers empty for a member that joins a running group
      */
@@ -78,10 +77,10 @@ public final class StreamGroups implements LocalStreams {
         return spec(id, name, initialMembers, streams, null);
     }
 
-    /** The same for a group of a stream that leaves another one. */
+    /** Returns the spec of a new group for a stream that is split off from the group {@code former}. */
     public GroupSpec<StreamEntry, StreamReply, StreamEffect> specApart(
             GroupId id, String name, List<Peer> initialMembers, int stream, GroupId former) {
-        return spec(id, name, initialMembers, Set.of(stream), new Belongings(former, stream));
+        return spec(id, name, initialMembers, Set.of(stream), new SplitSeed(former, stream));
     }
 
     private GroupSpec<StreamEntry, StreamReply, StreamEffect> spec(
@@ -92,12 +91,12 @@ public final class StreamGroups implements LocalStreams {
         return new GroupSpec<>(id, name, initialMembers, new StreamStateMachine(), hosted, seed);
     }
 
-    /** Has the group, which this node leads, let go of a stream that gets a group of its own. Completes once it is committed. */
+    /** Proposes that a group led by this node releases a stream, which gets its own group. Completes on commit. */
     public CompletableFuture<?> release(GroupId id, int stream) {
         return propose(id, stream, new StreamCommand.Leave());
     }
 
-    /** The group runs: its leaders' services begin where this node leads. */
+    /** Attaches a running group, and starts its leaders' services if this node is the leader. */
     public void attach(Group<StreamEntry, StreamReply> group) {
         HostedGroup hosted = groups.get(group.id());
         if (hosted != null) {
@@ -105,7 +104,7 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    /** The group is being stopped here: nothing of it is served any more. */
+    /** Stops serving a group that is being stopped on this node. */
     public void detach(GroupId id) {
         HostedGroup hosted = remove(id);
         if (hosted != null) {
@@ -113,7 +112,7 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    /** The group's streams were deleted: what waits at their consumers hears that they are gone. */
+    /** Called when the group's streams were deleted; requests waiting at their consumers are notified. */
     public void deleted(GroupId id) {
         HostedGroup hosted = remove(id);
         if (hosted != null) {
@@ -122,22 +121,22 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /**
-     * This node is about to stop, or to give its leaderships away: serves no consumer for a while, so that what was delivered
-     * is in the logs. Completes then, or after {@code atMost}.
+     * Pauses all consumers for a while, so that their deliveries get recorded in the logs before this node stops or
+     * transfers its leaderships. Completes once they are recorded, or after {@code atMost}.
      */
-    public CompletableFuture<?> retire(Duration atMost) {
+    public CompletableFuture<?> prepareStepDown(Duration atMost) {
         CompletableFuture<?>[] all = groups.values().stream()
-                .map(group -> group.retire(StepDownReason.SHUTDOWN))
+                .map(group -> group.prepareStepDown(StepDownReason.SHUTDOWN))
                 .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(all).completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Like {@link #retire(Duration)}, for one group whose lead is about to be handed over. */
-    public CompletableFuture<?> retire(GroupId id, Duration atMost) {
+    /** Like {@link #prepareStepDown(Duration)}, for one group whose leadership is about to be transferred. */
+    public CompletableFuture<?> prepareStepDown(GroupId id, Duration atMost) {
         HostedGroup hosted = groups.get(id);
         return hosted == null
                 ? CompletableFuture.completedFuture(null)
-                : hosted.retire(StepDownReason.HAND_OVER)
+                : hosted.prepareStepDown(StepDownReason.HAND_OVER)
                         .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -149,7 +148,10 @@ public final class StreamGroups implements LocalStreams {
         return hosted;
     }
 
-    /** What the meta group wants of a stream, which joins the group if it is new there; ignored where that isn't here. */
+    /**
+     * Sets a stream's desired state from the meta group, and adds the stream to the group if it is new. Ignored if the
+     * group isn't on this node.
+     */
     public void desired(GroupId id, int stream, DesiredStream desired) {
         HostedGroup hosted = groups.get(id);
         if (hosted != null) {
@@ -161,7 +163,7 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    /** A stream was deleted: what waits at its consumers hears that. Its group may go on. */
+    /** Called when a stream was deleted; requests waiting at its consumers are notified. Its group may keep running. */
     public void deleted(int stream) {
         HostedGroup hosted = byStream.remove(stream);
         if (hosted != null) {
@@ -169,7 +171,7 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    /** A stream has all that it needs in a group of its own: nobody here leads it in the former one again. */
+    /** Called when a stream is complete in its own group. This node never leads it in the former group again. */
     public void settled(GroupId former, int stream) {
         HostedGroup hosted = groups.get(former);
         if (hosted != null) {
@@ -178,7 +180,7 @@ public final class StreamGroups implements LocalStreams {
         }
     }
 
-    /** All that was wanted of the group's streams is still wanted in an image of that revision. */
+    /** Confirms that the desired state of the group's streams is unchanged in the meta image of this revision. */
     public void confirm(GroupId id, long metaRevision) {
         HostedGroup hosted = groups.get(id);
         if (hosted != null) {
@@ -187,9 +189,9 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /**
-     * Has the group, which this node leads, forget a stream that isn't in it any more. Completes once that is committed.
+     * Proposes that a group led by this node drops a stream that no longer belongs to it. Completes on commit.
      *
-     * @param metaRevision of the image that says so
+     * @param metaRevision revision of the meta image in which the stream no longer belongs to the group
      */
     public CompletableFuture<?> drop(GroupId id, int stream, long metaRevision) {
         return propose(id, stream, new StreamCommand.Drop(metaRevision));
@@ -205,8 +207,8 @@ public final class StreamGroups implements LocalStreams {
     }
 
     /**
-     * Completes once the log of the stream, which this node leads, holds what the meta group wanted at that revision; fails
-     * where this node doesn't lead it (any more), and after some seconds.
+     * Completes once the stream's log holds the desired state of that meta revision. Fails if this node isn't the
+     * stream's leader (any more), or after a timeout of a few seconds.
      */
     public CompletableFuture<?> whenApplied(int stream, long revision) {
         HostedGroup hosted = byStream.get(stream);
@@ -231,7 +233,7 @@ public final class StreamGroups implements LocalStreams {
         return byStream.containsKey(stream);
     }
 
-    /** The views of this node's replica of a stream; empty where there is none, or this node leads. */
+    /** Supplies views of this node's replica of a stream; empty if there is none or this node is the leader. */
     public Optional<Supplier<View>> followed(int stream) {
         return Optional.ofNullable(byStream.get(stream))
                 .map(HostedGroup::group)
@@ -239,12 +241,12 @@ public final class StreamGroups implements LocalStreams {
                 .map(group -> group::localView);
     }
 
-    /** From here on the streams of this node may hold this much. */
+    /** Changes the storage limits of this node. */
     public void limits(StoreLimits limits) {
         usage.limits(limits);
     }
 
-    /** How many bytes this node's replica of the stream holds; empty where there is none, or nobody knows yet. */
+    /** The usage of this node's replica of the stream; empty if there is no replica or the usage isn't known yet. */
     public Optional<ReplicaUsage> held(int stream) {
         HostedGroup hosted = byStream.get(stream);
         return hosted == null ? Optional.empty() : usage.held(hosted, stream);
@@ -266,12 +268,12 @@ public final class StreamGroups implements LocalStreams {
         return requests.answer(hosted, group, request);
     }
 
-    /** What a stream brings along into a group of its own, from this node's replica of the former one. */
-    private final class Belongings implements Seed {
+    /** Seeds a stream's own group with the stream's data from this node's replica of the former group. */
+    private final class SplitSeed implements Seed {
         private final GroupId former;
         private final int stream;
 
-        private Belongings(GroupId former, int stream) {
+        private SplitSeed(GroupId former, int stream) {
             this.former = former;
             this.stream = stream;
         }

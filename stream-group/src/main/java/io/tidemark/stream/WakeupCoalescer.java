@@ -4,15 +4,16 @@ import io.tidemark.stream.command.StreamEffect;
 import java.util.List;
 
 /**
- * Spares the leader of a busy stream being woken for each entry, while nobody waits for messages: that costs as much as applying
- * the entry. What has come and gone stays in the leader's queue, ahead of whatever is asked of it next, and it looks by itself
- * after a while. Owned by the leader's runner, but for what says otherwise.
+ * Avoids waking a busy stream's leader for every entry while no consumer or reader is waiting for messages; a wake-up
+ * costs as much as applying the entry. The effects of added and removed messages stay in the leader's queue, ahead of
+ * its next request, and a timer makes the leader process them periodically. Owned by the leader's runner unless noted
+ * otherwise.
  */
 final class WakeupCoalescer {
-    /** Less than the shortest age that a stream may limit its messages to. */
+    /** Less than the smallest {@code max_age} that a stream can have. */
     static final long LOOK_NANOS = 50_000_000L;
 
-    /** With fewer between two looks, the timer for these would cost more than it saves. */
+    /** With fewer entries per interval, the timer would cost more than it saves. */
     static final int BUSY_ENTRIES = 4;
 
     private long lookAtNanos = Long.MIN_VALUE;
@@ -21,10 +22,10 @@ final class WakeupCoalescer {
     private volatile boolean isDozing;
 
     /**
-     * Whether an entry's effects may wait. Any thread, once they are in the queue: a run that ends the doze after this answer
-     * finds them there.
+     * Whether an entry's effects can wait without a wake-up. Any thread may call this once the effects are queued, so
+     * that a run that stops coalescing after this call finds them.
      */
-    boolean outlasts(List<StreamEffect> effects) {
+    boolean canDefer(List<StreamEffect> effects) {
         if (!isDozing) {
             return false;
         }
@@ -41,12 +42,15 @@ final class WakeupCoalescer {
                 || effect instanceof StreamEffect.MessagesArrived arrived && !arrived.isRepublished();
     }
 
-    /** The leader has heard of an entry. */
+    /** Counts an entry that the leader has processed. */
     void heard() {
         entries++;
     }
 
-    /** At the end of each run. Returns when the next one is due; {@link Long#MAX_VALUE} where each entry begins one. */
+    /**
+     * Called at the end of each run. Returns when the next run is due, or {@link Long#MAX_VALUE} if every entry
+     * triggers one.
+     */
     long after(boolean isAwaited, long nowNanos) {
         if (nowNanos >= lookAtNanos) {
             isBusy = entries >= BUSY_ENTRIES;

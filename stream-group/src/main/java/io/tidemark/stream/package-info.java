@@ -1,7 +1,10 @@
 /**
- * One stream: the typed ways in ({@link io.tidemark.stream.StreamClient} for gateways, {@code StreamGroups} for the
- * node that hosts it) and the interfaces it asks others through ({@link io.tidemark.stream.port.Outbox}, {@link
- * io.tidemark.stream.port.LeaderLink}).
+ * Hosts streams in Raft groups and routes requests to their leaders. The entry points are {@link
+ * io.tidemark.stream.StreamClient} for gateways and {@code StreamGroups} for the hosting node.
+ *
+ * <p>{@code state} holds the replicated state machine, {@code leader} the logic that runs only on the leader, and
+ * {@code command} and {@code model} the value types. {@code port} holds the interfaces to other modules, such as {@link
+ * io.tidemark.stream.port.Outbox} and {@link io.tidemark.stream.port.LeaderLink}.
  */
 @NullMarked
 package io.tidemark.stream;

@@ -24,7 +24,7 @@ final class MessageReadsTest {
 
     private final GroupStore store = new MemoryStore().open("group");
 
-    /** One block, of whose 30,000 messages the first 100 are on {@code a}. */
+    /** One block of 30,000 messages, the first 100 of them on {@code a}. */
     @BeforeEach
     void fill() {
         MessageBlock.Builder block = new MessageBlock.Builder(0);
@@ -35,7 +35,7 @@ final class MessageReadsTest {
         machine.open(store);
         List<StreamEntry> entries = List.of(
                 new StreamEntry(STREAM, new StreamCommand.Configure("id", StreamConfigRequest.EMPTY, 1, 1)),
-                new StreamEntry(STREAM, new StreamCommand.Take("O", 0, block.build(), 1, "")));
+                new StreamEntry(STREAM, new StreamCommand.AppendSourced("O", 0, block.build(), 1, "")));
         store.write(AppliedEntry.of(machine, store, new Position(1, 1, 1, 1), entries)
                 .batch());
     }
@@ -51,7 +51,7 @@ final class MessageReadsTest {
     }
 
     @Test
-    void whatFollowsIsCountedForClientsAndEstimatedForACopyThatIsFarBehind() {
+    void pendingMessagesAreCountedForClientsAndEstimatedForALaggingMirror() {
         assertThat(read(MessageSelector.Kind.NEXT, 10).pending()).isEqualTo(90);
         assertThat(read(MessageSelector.Kind.AWAITED, 10).pending()).isEqualTo(29_990);
         assertThat(read(MessageSelector.Kind.AWAITED, 200).pending()).isZero();

@@ -7,7 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Everybody listens; what is sent can be waited for. */
+/** An outbox in which every subject has a subscriber, and which lets a test wait for sent messages. */
 final class QueueOutbox implements Outbox {
     private static final long TIMEOUT_SECONDS = 60;
 

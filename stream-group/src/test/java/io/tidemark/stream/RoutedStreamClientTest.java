@@ -51,7 +51,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void theFirstAttemptLeavesOnTheCallersThread() {
+    void theFirstAttemptIsSentOnTheCallersThread() {
         nodes.answers.put(SECOND, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
 
         CompletableFuture<StreamResponse> answer = client(SECOND, THIRD).ask(REQUEST, LONG);
@@ -62,7 +62,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void aReplicaHereIsAskedFirstAndTheLeaderThatItNamesNext() {
+    void theLocalReplicaIsAskedFirstAndThenTheLeaderItNames() {
         nodes.hostedHere = true;
         nodes.answers.put(SELF, () -> notNow(Reason.NOT_LEADER, THIRD));
         nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
@@ -88,7 +88,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void nobodyElseIsAskedWhileALeaderGetsReady() {
+    void noOtherNodeIsAskedWhileALeaderGetsReady() {
         nodes.answers.put(SECOND, CompletableFuture::new);
         nodes.answers.put(
                 THIRD,
@@ -103,7 +103,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void unreachableReplicasArePassedOver() {
+    void unreachableReplicasAreSkipped() {
         nodes.answers.put(SECOND, () -> failed(Reason.UNREACHABLE));
         nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
 
@@ -112,7 +112,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void ofAcksWithAnUnknownOutcomeTheNextLeaderGetsThoseThatMayComeTwice() {
+    void onlyIdempotentAcksAreResentAfterAnUnknownOutcome() {
         nodes.answers.put(SECOND, () -> failed(Reason.UNKNOWN_OUTCOME));
         nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
         Ack ack = new Ack(Ack.AckKind.ACK, 1, 1, 1, -1, "", "confirm", null);
@@ -127,8 +127,8 @@ final class RoutedStreamClientTest {
     void aLongPullIsOrphanedOnceWhenItsLeadersNodeIsGone() {
         nodes.answers.put(SECOND, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
         RoutedStreamClient client = client(SECOND, THIRD);
-        StreamRequest.Pull pull =
-                new StreamRequest.Pull(7, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, ""));
+        StreamRequest.Pull pull = new StreamRequest.Pull(
+                7, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, ""));
         client.ask(pull, LONG).join();
 
         assertThat(client.orphanedPulls(Set.of("n2"))).isEmpty();
@@ -157,7 +157,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void aSilentLeaderEndsWithTheDeadline() {
+    void aRequestToASilentLeaderTimesOutAtTheDeadline() {
         nodes.answers.put(SECOND, CompletableFuture::new);
 
         assertThatThrownBy(
@@ -168,7 +168,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void whatWaitsForASilentLeaderEndsWhenAnotherOneIsKnown() {
+    void aRequestToASilentLeaderFailsWhenANewLeaderIsKnown() {
         nodes.answers.put(SECOND, CompletableFuture::new);
         nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
         StreamClient client = client(SECOND, THIRD);
@@ -195,7 +195,7 @@ final class RoutedStreamClientTest {
                 nodes,
                 new Placed(stream -> {
                     nodes.watcher.leads(stream, THIRD);
-                    CompletableFuture.runAsync(() -> {}, timer).join(); // Whoever waits has been told.
+                    CompletableFuture.runAsync(() -> {}, timer).join(); // The waiting requests have been notified.
                     return List.of(SECOND);
                 }),
                 timer);
@@ -205,7 +205,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void whatWaitsForTheLeaderThatIsKnownGoesOnWaiting() {
+    void aRequestToTheAnnouncedLeaderKeepsWaiting() {
         CompletableFuture<StreamResponse> later = new CompletableFuture<>();
         nodes.answers.put(SECOND, () -> later);
         CompletableFuture<StreamResponse> waiting = client(SECOND, THIRD).ask(REQUEST, LONG);
@@ -217,7 +217,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void aReadIsAskedAgainWhereAnotherNodeLeads() {
+    void aReadIsRetriedAtTheNewLeader() {
         StreamRequest read = new StreamRequest.DescribeConsumers(7, 0, List.of());
         nodes.answers.put(SECOND, CompletableFuture::new);
         nodes.answers.put(SELF, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
@@ -230,7 +230,7 @@ final class RoutedStreamClientTest {
     }
 
     @Test
-    void whatPausesBetweenAttemptsGoesOnWhenALeaderIsKnown() {
+    void aRequestInBackoffIsRetriedWhenALeaderIsKnown() {
         nodes.hostedHere = true;
         nodes.answers.put(SELF, () -> notNow(Reason.NOT_LEADER, null));
         nodes.answers.put(THIRD, () -> CompletableFuture.completedFuture(new StreamResponse.Accepted()));
@@ -247,9 +247,9 @@ final class RoutedStreamClientTest {
         }
     }
 
-    /** Nobody would ever answer: what waits would keep its messages until its deadline. */
+    /** No node would ever answer, so a waiting request would hold its messages until its deadline. */
     @Test
-    void whatWaitsForADeletedStreamIsRefused() {
+    void aWaitingRequestForADeletedStreamIsRejected() {
         nodes.answers.put(SECOND, () -> notNow(Reason.NOT_HOSTED, null));
         AtomicBoolean deleted = new AtomicBoolean();
         StreamClient client =
@@ -289,7 +289,7 @@ final class RoutedStreamClientTest {
         }
     }
 
-    /** Runs what is to be run now, and nothing that is to be run later. */
+    /** Runs immediate tasks and never runs delayed ones. */
     private static final class TimerWithoutEnd extends ScheduledThreadPoolExecutor implements AutoCloseable {
         TimerWithoutEnd() {
             super(1);
@@ -306,7 +306,7 @@ final class RoutedStreamClientTest {
         }
     }
 
-    /** Nodes that answer as they are told. */
+    /** Nodes with scripted responses. */
     private static final class Nodes implements LocalStreams, LeaderLink {
         private final Map<PeerId, Supplier<CompletableFuture<StreamResponse>>> answers = new ConcurrentHashMap<>();
         private final List<PeerId> asked = new CopyOnWriteArrayList<>();

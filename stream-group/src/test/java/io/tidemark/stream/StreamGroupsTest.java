@@ -13,8 +13,8 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The runtime on real threads, over a group of one. */
+/** Tests the runtime on real threads, with a single-member group. */
 final class StreamGroupsTest {
     private static final long TIMEOUT_SECONDS = 60;
     private static final int STREAM = 3;
@@ -64,7 +64,7 @@ final class StreamGroupsTest {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private final QueueOutbox outbox = new QueueOutbox();
     private final AtomicBoolean diskFull = new AtomicBoolean();
-    /** For how many messages of a frame the account has room; negative: it has no limit. */
+    /** How many messages of a frame the account has room for; negative if unlimited. */
     private final AtomicInteger accountRoom = new AtomicInteger(-1);
 
     private final AtomicInteger claims = new AtomicInteger();
@@ -124,7 +124,7 @@ final class StreamGroupsTest {
         submit("s.hello");
 
         ask(new StreamRequest.Pull(
-                STREAM, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+                STREAM, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
         assertThat(outbox.next()).startsWith("inbox s.hello $JS.ACK.S.c.1.1.1.");
         ask(new StreamRequest.Acks(STREAM, "c", List.of(new Ack(Ack.AckKind.ACK, 1, 1, 1, -1, "", "confirm", null))));
 
@@ -140,7 +140,7 @@ final class StreamGroupsTest {
                 LocalGroup.start(groups.spec(young, "young", List.of(), Set.of(9)), new MemoryStore(), () -> 1)) {
             groups.attach(started);
             CompletableFuture<StreamResponse> pulled = groups.handle(new StreamRequest.Pull(
-                    9, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+                    9, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
 
             DesiredConsumer consumer = new DesiredConsumer("c1", LeaderFixtures.pullConsumer("c"), 1, 5);
             groups.desired(
@@ -156,7 +156,7 @@ final class StreamGroupsTest {
     }
 
     @Test
-    void aMemberThatIsElectedBeforeItStopsLeadsNothing() {
+    void aMemberThatIsElectedWhileStoppingStartsNoLeader() {
         LocalGroup<StreamEntry, StreamReply, StreamEffect> member = Objects.requireNonNull(group);
         member.stepDown();
         groups.deleted(GROUP);
@@ -190,10 +190,10 @@ final class StreamGroupsTest {
     }
 
     @Test
-    void whatIsNotHereIsSaid() throws Exception {
+    void requestsForUnknownStreamsOrConsumersAreRejected() throws Exception {
         StreamResponse elsewhere = ask(new StreamRequest.DescribeConsumers(99, 0, List.of()));
         StreamResponse unknown = ask(new StreamRequest.Pull(
-                STREAM, "nobody", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+                STREAM, "nobody", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
 
         assertThat(((StreamResponse.NotNow) elsewhere).reason()).isEqualTo(Reason.NOT_HOSTED);
         assertThat(unknown).isInstanceOf(StreamResponse.Refused.class);
@@ -205,9 +205,9 @@ final class StreamGroupsTest {
                 .build());
     }
 
-    /** The stream is one of files: that there is no room for memory doesn't matter to it. */
+    /** The stream uses file storage, so the lack of memory storage doesn't affect it. */
     @Test
-    void aFullNodeRefusesMessagesInTheirPlaceUntilThereIsRoomAgain() throws Exception {
+    void aFullNodeRejectsMessagesInOrderUntilThereIsRoomAgain() throws Exception {
         ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));
         FrameOperation large = append(6_000);
 
@@ -240,7 +240,7 @@ final class StreamGroupsTest {
     }
 
     @Test
-    void aStreamThatItsLogDoesNotKnowYetIsNeverSaidNotToExist() throws Exception {
+    void aStreamThatIsNotInItsLogYetIsNeverReportedAsNotFound() throws Exception {
         GroupId young = new GroupId(new UUID(5, 7));
         try (LocalGroup<StreamEntry, StreamReply, StreamEffect> started =
                 LocalGroup.start(groups.spec(young, "young", List.of(), Set.of(9)), new MemoryStore(), () -> 1)) {
@@ -254,9 +254,9 @@ final class StreamGroupsTest {
         }
     }
 
-    /** Who was refused for a reason of its own, or stored before, still hears that. */
+    /** A message that is invalid for another reason, or is a duplicate, still gets that response. */
     @Test
-    void aFullAccountRefusesOnlyWhatTheStreamWouldTake() throws Exception {
+    void aFullAccountRejectsOnlyMessagesThatTheStreamWouldStore() throws Exception {
         ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));
         Bytes foreign = Bytes.utf8("NATS/1.0\r\nNats-Expected-Stream: OTHER\r\n\r\n");
         FrameOperation three = new FrameOperation.Append(new MessageBlock.Builder(256)
@@ -264,19 +264,23 @@ final class StreamGroupsTest {
                 .add(Bytes.utf8("s.b"), foreign, Bytes.EMPTY)
                 .add(Bytes.utf8("s.c"), Bytes.EMPTY, Bytes.EMPTY)
                 .build());
-        Exceptional mismatch = new Exceptional.NotStored(1, JetStreamApiError.EXPECTED_STREAM_MISMATCH.rejected());
+        MessageOutcome mismatch =
+                new MessageOutcome.NotStored(1, JetStreamApiError.EXPECTED_STREAM_MISMATCH.rejected());
         Rejected full = JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED.rejected();
 
         accountRoom.set(1);
 
         assertThat(operate(1, three))
-                .isEqualTo(new FrameOutcome.Appended(1, 1, List.of(mismatch, new Exceptional.NotStored(2, full))));
+                .isEqualTo(new FrameOutcome.Appended(1, 1, List.of(mismatch, new MessageOutcome.NotStored(2, full))));
         accountRoom.set(0);
         assertThat(operate(2, three))
                 .isEqualTo(new FrameOutcome.Appended(
                         0,
                         0,
-                        List.of(new Exceptional.NotStored(0, full), mismatch, new Exceptional.NotStored(2, full))));
+                        List.of(
+                                new MessageOutcome.NotStored(0, full),
+                                mismatch,
+                                new MessageOutcome.NotStored(2, full))));
         assertThat(claims).hasValue(0);
     }
 
@@ -296,7 +300,7 @@ final class StreamGroupsTest {
     }
 
     @Test
-    void aFullDiskPutsOffTheCopyingOfAnotherStream() throws Exception {
+    void aFullDiskDefersCopyingFromAnotherStream() throws Exception {
         SourceStreams.Page page = new SourceStreams.Page(
                 new StreamResponse.Messages(List.of(new StoredMessage(1, 1, "s.a", Bytes.EMPTY, Bytes.EMPTY)), 0, 1, 0),
                 "origin",
@@ -339,11 +343,11 @@ final class StreamGroupsTest {
         return read.page();
     }
 
-    /** What a stream asked of the one that it copies. */
+    /** A read that a stream sent to its origin. */
     private record OriginRead(MessageSelector selector, CompletableFuture<SourceStreams.Page> page) {}
 
     @Test
-    void anInfoForWhichThereIsNoRoomToWaitMayBeAskedAgain() throws Exception {
+    void anInfoRequestThatCannotBeQueuedIsRetryable() throws Exception {
         StreamRequest early = new StreamRequest.DescribeStream(STREAM, 6, false, null, 0);
         for (int i = 0; i < 10_000; i++) {
             groups.handle(early);
@@ -353,17 +357,17 @@ final class StreamGroupsTest {
     }
 
     @Test
-    void aPullThatWaitsHearsThatItsStreamWasDeleted() throws Exception {
+    void aWaitingPullIsNotifiedWhenItsStreamIsDeleted() throws Exception {
         ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));
         ask(new StreamRequest.Pull(
-                STREAM, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+                STREAM, "c", "inbox", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
 
         groups.deleted(GROUP);
 
         assertThat(outbox.next()).contains("409 Consumer Deleted");
     }
 
-    /** One for its next deadline would keep its messages in memory until then. */
+    /** A timer for the next deadline would keep the stream's messages in memory until it fires. */
     @Test
     void aDeletedStreamLeavesNoTimer() throws Exception {
         ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));

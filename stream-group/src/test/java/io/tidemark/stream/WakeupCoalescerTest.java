@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a stream's leader is woken: threads, timers and the clock are the test's. */
+/** Tests when a stream's leader is woken. The test controls the threads, the timers and the clock. */
 final class WakeupCoalescerTest {
     private static final int STREAM = 3;
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
@@ -95,7 +95,7 @@ final class WakeupCoalescerTest {
     }
 
     @Test
-    void aBusyStreamsLeaderLooksByItselfAndEndsThatWithTheMessages() {
+    void aBusyStreamsLeaderPollsOnATimerUntilTheMessagesStop() {
         becomeBusy();
 
         for (int i = 0; i < 100; i++) {
@@ -109,7 +109,7 @@ final class WakeupCoalescerTest {
     }
 
     @Test
-    void fewMessagesWakeItOneByOneAndSetNoTimer() {
+    void infrequentMessagesEachWakeTheLeaderAndSetNoTimer() {
         for (int i = 0; i < 10; i++) {
             assertThat(publishWakes()).isTrue();
             assertThat(passOneLook()).isFalse();
@@ -117,13 +117,16 @@ final class WakeupCoalescerTest {
     }
 
     @Test
-    void aPullGetsAtOnceWhatCameUnnoticedAndWhatComesWhileItWaits() {
+    void aPullGetsCoalescedAndNewMessagesAtOnce() {
         becomeBusy();
         assertThat(publishWakes()).isFalse();
         long stored = frames;
 
         groups.handle(new StreamRequest.Pull(
-                STREAM, "c", "inbox", new PullSpec((int) stored + 1, 0, false, 0, 0, StreamRequest.Claim.NONE, "")));
+                STREAM,
+                "c",
+                "inbox",
+                new PullSpec((int) stored + 1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
         settle();
         assertThat(outbox.count()).isEqualTo(stored);
 
@@ -133,7 +136,7 @@ final class WakeupCoalescerTest {
     }
 
     @Test
-    void aCopyThatWaitsHearsOfTheNextMessageAtOnce() {
+    void aWaitingFetchIsNotifiedOfTheNextMessageAtOnce() {
         becomeBusy();
         MessageSelector next =
                 new MessageSelector(MessageSelector.Kind.AWAITED, frames + 1, 0, List.of("s.a"), 1, 0, 0, 0);
@@ -147,7 +150,7 @@ final class WakeupCoalescerTest {
     }
 
     @Test
-    void whatIsRepublishedDoesNotWaitNorDoesAnyOtherEffect() {
+    void republishedMessagesAndOtherEffectsAreNotDelayed() {
         WakeupCoalescer wakeups = new WakeupCoalescer();
         for (int i = 0; i < WakeupCoalescer.BUSY_ENTRIES; i++) {
             wakeups.heard();
@@ -155,10 +158,10 @@ final class WakeupCoalescerTest {
         wakeups.after(false, 0);
         StreamEffect plain = new StreamEffect.MessagesArrived(STREAM, 1, 1, message(), List.of());
 
-        assertThat(wakeups.outlasts(List.of(plain))).isTrue();
-        assertThat(wakeups.outlasts(List.of(new StreamEffect.MessagesArrived(STREAM, 1, 1, message(), List.of(0L)))))
+        assertThat(wakeups.canDefer(List.of(plain))).isTrue();
+        assertThat(wakeups.canDefer(List.of(new StreamEffect.MessagesArrived(STREAM, 1, 1, message(), List.of(0L)))))
                 .isFalse();
-        assertThat(wakeups.outlasts(List.of(plain, new StreamEffect.FreeNeeded(STREAM))))
+        assertThat(wakeups.canDefer(List.of(plain, new StreamEffect.MaintenanceNeeded(STREAM))))
                 .isFalse();
     }
 

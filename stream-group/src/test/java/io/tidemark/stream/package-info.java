@@ -1,4 +1,4 @@
-/** The node's runtime of streams, on real threads. */
+/** Tests of the node's stream runtime, on real threads. */
 @NullMarked
 package io.tidemark.stream;
 

@@ -5,17 +5,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An account: what its clients may use together. Replaced as a whole.
+ * An account and the limits that its clients share. Immutable: an update replaces the whole record.
  *
- * @param name for an account of a JWT its public key
- * @param store null where the account has no streams, or the configuration says what they may hold
+ * @param name the public key if the account is defined by a JWT
+ * @param store null if the account has no JetStream access, or if its JetStream limits come from the configuration
  */
 public record Account(
         String name, ClientLimits limits, @Nullable StoreCaps store) {
     /**
-     * What its streams may hold: all together, or those of each number of replicas.
+     * The account's JetStream limits: either one set for all streams, or one set per replica count.
      *
-     * @param tiers by replicas; empty where {@code all} holds
+     * @param tiers by replica count; empty if {@code all} applies
      */
     public record StoreCaps(AccountCaps all, Map<Integer, AccountCaps> tiers) {
         public StoreCaps {

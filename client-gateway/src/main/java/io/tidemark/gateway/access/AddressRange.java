@@ -5,11 +5,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
 
-/** Addresses that begin with the same bits, written like {@code 10.0.0.0/8}. */
+/** An IP address range in CIDR notation, such as {@code 10.0.0.0/8}. */
 public record AddressRange(Bytes prefix, int bits) {
     private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
 
-    /** Empty where the text isn't such a range. */
+    /** Returns empty if the text isn't a valid CIDR range. */
     public static Optional<AddressRange> parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0 || !text.substring(slash + 1).matches("[0-9]{1,3}")) {
@@ -21,7 +21,7 @@ public record AddressRange(Bytes prefix, int bits) {
                 .map(prefix -> new AddressRange(prefix, bits));
     }
 
-    /** False for what isn't an IP address. */
+    /** Returns false if the text isn't an IP address. */
     public boolean contains(String text) {
         Optional<Bytes> address = address(text);
         if (address.isEmpty() || address.get().size() != prefix.size()) {
@@ -36,7 +36,10 @@ public record AddressRange(Bytes prefix, int bits) {
         return true;
     }
 
-    /** Names aren't looked up: Java takes four numbers for one where they are no address. */
+    /**
+     * Checks the syntax first to avoid a DNS lookup: Java treats four numbers that aren't a valid address as a host
+     * name.
+     */
     private static Optional<Bytes> address(String text) {
         boolean isAddress =
                 text.matches(BYTE + "(\\." + BYTE + "){3}") || text.matches("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");

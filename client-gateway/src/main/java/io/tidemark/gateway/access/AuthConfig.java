@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who may connect. Nothing given means everybody, to the default account.
+ * The configured users and credentials. If there are none, every client is admitted to the default account.
  *
  * @param logins by user name
  * @param nkeys by public key
- * @param token empty for none; for the default account
- * @param noAuthUser who clients without credentials are; empty for nobody
- * @param systemAccount its name
- * @param isDefaultAccountOpen clients without credentials belong to the default account, although there are logins
- * @param accounts by name: those that have limits
+ * @param token the auth token for the default account; empty for none
+ * @param noAuthUser the user assigned to clients without credentials; empty for none
+ * @param systemAccount the name of the system account
+ * @param isDefaultAccountOpen whether clients without credentials join the default account even though logins exist
+ * @param accounts the accounts that have limits, by name
  */
 public record AuthConfig(
         Map<String, Login> logins,
@@ -36,17 +36,17 @@ public record AuthConfig(
         }
     }
 
-    /** Users with passwords, and nothing else. */
+    /** A configuration with only user/password logins. */
     public static AuthConfig of(Map<String, Login> logins) {
         return new AuthConfig(logins, Map.of(), "", "", "$SYS", false, Map.of());
     }
 
-    /** The same, and clients without credentials are this user. */
+    /** Returns a copy that assigns this user to clients without credentials. */
     public AuthConfig withNoAuthUser(String user) {
         return new AuthConfig(logins, nkeys, token, user, systemAccount, isDefaultAccountOpen, accounts);
     }
 
-    /** True if it names no credentials at all. */
+    /** True if no credentials are configured. */
     public boolean isOpen() {
         return logins.isEmpty() && nkeys.isEmpty() && token.isEmpty();
     }
@@ -55,7 +55,7 @@ public record AuthConfig(
         return Optional.ofNullable(logins.getOrDefault(user, nkeys.get(user)));
     }
 
-    /** Without the token, and without those of the logins. */
+    /** Omits the auth token and the passwords. */
     @Override
     public String toString() {
         return "AuthConfig[logins=" + logins.keySet() + ", nkeys=" + nkeys.keySet() + ", noAuthUser=" + noAuthUser
@@ -63,11 +63,12 @@ public record AuthConfig(
     }
 
     /**
-     * A user.
+     * A configured user.
      *
-     * @param password plain, or its bcrypt hash; empty for one who has a key
-     * @param connections how it may connect
-     * @param isMappable a listener takes this user from certificates: without a password, it comes in by no other way
+     * @param password plain text or a bcrypt hash; empty for an NKey user
+     * @param connections the allowed connection types
+     * @param isMappable whether a listener maps client certificates to this user. If so, and the user has no password,
+     *     it can't log in by name.
      */
     public record Login(String password, User user, Set<ConnectionType> connections, boolean isMappable) {
         public Login {

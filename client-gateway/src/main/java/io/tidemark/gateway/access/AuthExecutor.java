@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Threads for what keeps a processor busy while a client comes in: event loops have others to serve. */
+/** Thread pools for CPU-heavy authentication work, which must not block the event loops. */
 public final class AuthExecutor {
     private static final long IDLE_SECONDS = 10;
 
-    /** For what clients sign. */
+    /** Runs signature checks. */
     public static final Executor SIGNATURES = threads("signatures");
 
     private AuthExecutor() {}
 
-    /** As many as there are processors; they end when there is nothing to do, and nobody has to close them. */
+    /** Creates a pool with one thread per processor. Idle threads exit, so the pool needs no shutdown. */
     public static ThreadPoolExecutor threads(String name) {
         int processors = Runtime.getRuntime().availableProcessors();
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
@@ -32,7 +32,10 @@ public final class AuthExecutor {
         return threads;
     }
 
-    /** The answer that the work will give. It isn't begun where nobody waits for that any more. */
+    /**
+     * Runs the work on the pool and returns its result. The work is skipped if the returned future has already been
+     * cancelled or completed.
+     */
     public static <T> CompletableFuture<T> ask(Executor threads, Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         threads.execute(() -> {
@@ -54,7 +57,7 @@ public final class AuthExecutor {
         return answer;
     }
 
-    /** What {@code next} makes of the answer. Who cancels it cancels the first one, too. */
+    /** Like {@code thenCompose}, but cancelling the returned future also cancels {@code first}. */
     public static <T> CompletableFuture<T> then(CompletableFuture<T> first, Function<T, CompletableFuture<T>> next) {
         CompletableFuture<T> second = first.thenCompose(next);
         second.whenComplete((answer, failure) -> first.cancel(false));

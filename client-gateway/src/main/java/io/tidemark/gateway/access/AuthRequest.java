@@ -5,11 +5,11 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What a client shows to be let in.
+ * The credentials and connection details with which a client authenticates.
  *
- * @param nonce what INFO asked it to sign; empty where it wasn't asked
- * @param certificates verified by TLS, its own first; empty for none
- * @param isMapped the client is who its certificate names
+ * @param nonce the nonce that INFO gave the client to sign; empty if there was none
+ * @param certificates the chain verified by TLS, client certificate first; empty for none
+ * @param isMapped whether the user is taken from the client certificate
  */
 public record AuthRequest(
         Credentials credentials,
@@ -22,7 +22,7 @@ public record AuthRequest(
         certificates = List.copyOf(certificates);
     }
 
-    /** Without anything known of the connection. */
+    /** Creates a request with unknown client details. */
     public AuthRequest(
             Credentials credentials,
             String nonce,

@@ -1,25 +1,25 @@
 package io.tidemark.gateway.access;
 
-/** Whether a client comes in. */
+/** The outcome of authenticating a client. */
 public sealed interface AuthResult {
     /**
-     * It does, as this user.
+     * The client is admitted as this user.
      *
-     * @param calloutJwt the user's JWT as an auth callout has signed it; empty if none was asked
+     * @param calloutJwt the user JWT signed by the auth callout service; empty if no callout was made
      */
     record Admitted(User user, String calloutJwt) implements AuthResult {
         public Admitted(User user) {
             this(user, "");
         }
 
-        /** Without the JWT. */
+        /** Omits the JWT. */
         @Override
         public String toString() {
             return "Admitted[" + user + "]";
         }
     }
 
-    /** It doesn't. */
+    /** The client is refused. */
     record Refused(Refusal why) implements AuthResult {}
 
     AuthResult VIOLATION = new Refused(Refusal.VIOLATION);

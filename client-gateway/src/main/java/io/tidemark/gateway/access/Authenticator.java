@@ -3,39 +3,42 @@ package io.tidemark.gateway.access;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Says who a client is. Any thread. */
+/** Authenticates clients and determines their user. Thread-safe. */
 public interface Authenticator {
-    /** The authenticator for connections of this type: always the same object. */
-    default Authenticator behind(ConnectionType connection) {
+    /** Returns the authenticator for this connection type, always the same instance. */
+    default Authenticator forConnection(ConnectionType connection) {
         return this;
     }
 
-    /** The user of a client without credentials; empty where credentials are required. */
+    /** Returns the user for a client without credentials; empty if credentials are required. */
     Optional<User> anonymous(ConnectionType connection);
 
-    /** What INFO says: true where credentials would make a difference. */
+    /** The {@code auth_required} flag of INFO: true if credentials would make a difference. */
     boolean isRequired();
 
-    /** True where INFO has to give clients something to sign. */
+    /** True if INFO must include a nonce for the client to sign. */
     boolean needsNonce();
 
     boolean isSystemAccount(String account);
 
-    /** What is known of an account whose clients bring its description along; empty for others. */
+    /**
+     * Returns the account's limits if this authenticator knows them, from a JWT or the configuration; otherwise empty.
+     */
     default Optional<Account> account(String name) {
         return Optional.empty();
     }
 
     /**
-     * Judges what a client shows. The answer may come later, on another thread; who cancels it before isn't judged any
-     * more.
+     * Checks a client's credentials. The future may complete later, on another thread. Cancelling it skips checks that
+     * haven't started.
      */
     CompletableFuture<AuthResult> authenticate(AuthRequest authRequest);
 
     /**
-     * Whether a client that is in may stay. An auth callout isn't asked again: its answer is held against the present rules.
+     * Checks whether a connected client may stay. The auth callout isn't repeated: its earlier response is checked
+     * against the current rules.
      *
-     * @param calloutJwt of the client's {@link AuthResult.Admitted}
+     * @param calloutJwt from the client's {@link AuthResult.Admitted}
      */
     default CompletableFuture<AuthResult> reauthenticate(AuthRequest authRequest, String calloutJwt) {
         return authenticate(authRequest);

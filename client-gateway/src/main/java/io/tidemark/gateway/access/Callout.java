@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * That a service decides who comes in.
+ * The configuration of an auth callout, which delegates authentication to an external service.
  *
- * @param account where the service listens
- * @param issuer who the service signs users as: an account's public key
- * @param users who come in without being asked about: the service itself
- * @param exchangeKey what requests are sealed for; empty where they go in the clear
- * @param accounts whose users are asked about, or in operator mode who may sign them beside the issuer; empty for all, or none
+ * @param account the account in which the service subscribes
+ * @param issuer the public account key with which the service signs users
+ * @param users the users that bypass the callout, such as the service's own
+ * @param exchangeKey the xkey that requests are encrypted for; empty if they are sent unencrypted
+ * @param accounts the accounts whose users go through the callout (empty for all). In operator mode, the accounts
+ *     besides the issuer that may sign users (empty for none).
  */
 public record Callout(String account, String issuer, Set<String> users, String exchangeKey, List<String> accounts) {
-    /** The subject that the service listens to. */
+    /** The subject that the service subscribes to. */
     public static final String SUBJECT = "$SYS.REQ.USER.AUTH";
 
     private static final String ANY = "*";
@@ -24,7 +25,7 @@ public record Callout(String account, String issuer, Set<String> users, String e
         accounts = List.copyOf(accounts);
     }
 
-    /** As an account's JWT has it: {@code authorization}. Without users there is none. */
+    /** Reads the {@code authorization} claims of an account JWT. The callout is disabled if they list no users. */
     public static Callout of(String account, JsonObject claims) {
         return new Callout(
                 account,
@@ -34,7 +35,7 @@ public record Callout(String account, String issuer, Set<String> users, String e
                 claims.texts("allowed_accounts"));
     }
 
-    /** True where the service may admit users of the account that signed them. */
+    /** True if the service may place users in the given account. */
     public boolean mayPlaceIn(String other) {
         return other.equals(issuer) || accounts.contains(other) || accounts.equals(List.of(ANY));
     }
@@ -43,7 +44,7 @@ public record Callout(String account, String issuer, Set<String> users, String e
         return !exchangeKey.isEmpty();
     }
 
-    /** What the user may do, but for answering in the service's place. */
+    /** Returns the user with publishing to the callout subject denied, if the user is in the service's account. */
     public User restrict(User user) {
         return user.account().equals(account) ? user.mayNotPublish(SUBJECT) : user;
     }

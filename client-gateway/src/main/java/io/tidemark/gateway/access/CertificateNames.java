@@ -14,7 +14,7 @@ import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Finds the user that a client's certificate names: by its e-mail addresses, DNS names and URIs, then by its subject. */
+/** Maps a client certificate to a user: by its e-mail addresses, DNS names and URIs, then by its subject. */
 final class CertificateNames {
     private static final int EMAIL = 1;
     private static final int DNS = 2;
@@ -55,7 +55,10 @@ final class CertificateNames {
         return names;
     }
 
-    /** The parts of a distinguished name: their order doesn't matter, nor the case of their types. Empty for any other name. */
+    /**
+     * Splits a distinguished name into attributes, normalized so that their order and the case of their types don't
+     * matter. Returns empty if the name isn't a distinguished name.
+     */
     private static Optional<List<String>> parts(String name) {
         if (name.indexOf('=') < 0) {
             return Optional.empty();

@@ -4,10 +4,10 @@ import io.tidemark.gateway.wire.ConnectOptions;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 
 /**
- * A connection as the server sees it, and what its client says of itself.
+ * The properties of a client connection: those that the server observes and those that the client reports.
  *
- * @param address its IP address; empty where that isn't known
- * @param tlsVersion as Java names it, empty without TLS; {@code tlsCipher} likewise
+ * @param address the client's IP address; empty if unknown
+ * @param tlsVersion Java's name for the version, empty without TLS; the same holds for {@code tlsCipher}
  */
 public record ClientDetails(
         String address, long connectionId, ClientSoftware software, int protocol, String tlsVersion, String tlsCipher) {

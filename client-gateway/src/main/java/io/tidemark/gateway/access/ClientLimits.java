@@ -1,12 +1,12 @@
 package io.tidemark.gateway.access;
 
 /**
- * What an account's clients may use; -1 means unlimited.
+ * An account's limits on its clients; -1 means unlimited.
  *
- * @param maxConnections of clients, to all nodes
- * @param maxLeafs leaf node connections, to all nodes
- * @param maxSubscriptions of each connection
- * @param maxPayload bytes of a message
+ * @param maxConnections client connections, across all nodes
+ * @param maxLeafs leaf node connections, across all nodes
+ * @param maxSubscriptions per connection
+ * @param maxPayload bytes per message
  */
 public record ClientLimits(long maxConnections, long maxLeafs, long maxSubscriptions, long maxPayload) {
     public static final ClientLimits NONE = new ClientLimits(-1, -1, -1, -1);

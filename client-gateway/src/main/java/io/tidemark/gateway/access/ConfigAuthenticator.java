@@ -8,19 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Users, passwords, keys and a token as the configuration names them. Any thread. */
+/** Authenticates clients against the users, passwords, NKeys and auth token in the configuration. Thread-safe. */
 public final class ConfigAuthenticator implements Authenticator {
 
     private final AuthConfig config;
     private final PasswordChecks passwords;
     private final User anybody;
 
-    /** {@code passwords} does what takes long; it outlives this object. */
+    /** {@code passwords} runs the slow hash checks and outlives this object. */
     public ConfigAuthenticator(AuthConfig config, PasswordChecks passwords) {
         this(config, passwords, AuthConfig.DEFAULT_ACCOUNT);
     }
 
-    /** @param account of the clients that are no user in particular */
+    /** @param account the account for clients that don't log in as a configured user */
     public ConfigAuthenticator(AuthConfig config, PasswordChecks passwords, String account) {
         anybody = User.of("", account);
         this.config = config;

@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The hours of the day at which a user may be connected.
+ * The times of day at which a user may be connected.
  *
- * @param ranges from {@code start} to {@code end}, over midnight where that is earlier; empty for any time
+ * @param ranges each from {@code start} to {@code end}, spanning midnight if {@code end} is earlier; empty for any time
  */
 public record ConnectTimes(List<Range> ranges, ZoneId zone) {
-    /** Until whenever. */
+    /** The result of {@code until} if there is no time limit. */
     static final long ALWAYS = 0;
 
-    /** A part of every day. */
+    /** A daily time window. */
     record Range(LocalTime start, LocalTime end) {}
 
-    /** As a user's JWT has them. Throws {@link DateTimeException} where they can't be read. */
+    /** Reads the times from a user JWT. Throws {@link DateTimeException} if they are malformed. */
     public static ConnectTimes of(JsonObject permissions) {
         String zone = permissions.text("times_location");
         return new ConnectTimes(
@@ -32,7 +32,10 @@ public record ConnectTimes(List<Range> ranges, ZoneId zone) {
                 zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
     }
 
-    /** When who comes now has to leave, in seconds since the epoch; empty where nobody may be there now. */
+    /**
+     * Returns when a client that connects now must be disconnected, in seconds since the epoch; empty if connecting
+     * isn't allowed now.
+     */
     public OptionalLong until(long epochSeconds) {
         if (ranges.isEmpty()) {
             return OptionalLong.of(ALWAYS);

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.access;
 
-/** How a client speaks to the node. The names are those of {@code allowed_connection_types}. */
+/** The kinds of connection to a node. The names are those of {@code allowed_connection_types}. */
 public enum ConnectionType {
     STANDARD("Client", "nats"),
     WEBSOCKET("Client", "websocket"),
@@ -14,12 +14,12 @@ public enum ConnectionType {
         this.protocol = protocol;
     }
 
-    /** What connects, as monitoring calls it. */
+    /** The connection kind, as monitoring names it. */
     public String kind() {
         return kind;
     }
 
-    /** What it speaks; empty for what is no client. */
+    /** The client protocol; empty for a leaf node. */
     public String protocol() {
         return protocol;
     }

@@ -13,15 +13,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Compares secrets with what is configured. A bcrypt hash takes a processor for a tenth of a second and more: that is done by
- * threads of its own, for nobody who has gone, and once for each password that was right.
+ * Checks passwords and auth tokens against the configured values. A bcrypt check takes 100 ms of CPU time or more, so
+ * it runs on a dedicated pool, is skipped if the client has disconnected, and is cached if it succeeds.
  */
 public final class PasswordChecks {
-    /** Bounds the remembered checks, which include those of hashes that are no longer configured. */
+    /** Bounds the cache, which also holds entries for hashes that are no longer configured. */
     private static final int MAX_KNOWN = 100_000;
 
     private final Executor threads = AuthExecutor.threads("passwords");
-    /** By configured hash: a digest of the password that matched it, under a key that only this process knows. */
+    /** By configured hash: an HMAC of the password that matched, under a key that only this process knows. */
     private final Map<String, byte[]> known = new ConcurrentHashMap<>();
 
     private final SecretKeySpec key;
@@ -32,7 +32,7 @@ public final class PasswordChecks {
         key = new SecretKeySpec(random, "HmacSHA256");
     }
 
-    /** Completed at once where that is quick. A check that was cancelled before its turn isn't made. */
+    /** Completes immediately unless bcrypt is needed. A check that is cancelled while queued is skipped. */
     <T> CompletableFuture<T> check(String configured, String given, Function<Boolean, T> authResult) {
         if (!Passwords.isHash(configured) || isKnown(configured, given)) {
             boolean matches = Passwords.isHash(configured) || Passwords.matches(configured, given);

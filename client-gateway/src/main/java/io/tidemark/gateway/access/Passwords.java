@@ -6,13 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.regex.Pattern;
 
-/** Compares secrets with what is configured: plain text, or a bcrypt hash. */
+/** Compares a secret with its configured value, which is plain text or a bcrypt hash. */
 final class Passwords {
     private static final Pattern HASH = Pattern.compile("\\$2[abxy]\\$\\d{2}\\$.*");
 
     private Passwords() {}
 
-    /** True where a comparison takes long: not for an event loop. */
+    /** True for a bcrypt hash, which is too slow to check on an event loop. */
     static boolean isHash(String configured) {
         return HASH.matcher(configured).matches();
     }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Users of whom some may come in only by one type of connection, where nobody else does.
+ * Picks an authenticator by connection type, so that a listener can have its own users instead of the general ones.
  *
- * @param others for all types that {@code own} doesn't name
+ * @param others used for all connection types that aren't in {@code own}
  */
 public record PerListenerAuthenticator(Authenticator others, Map<ConnectionType, Authenticator> own)
         implements Authenticator {
@@ -16,13 +16,13 @@ public record PerListenerAuthenticator(Authenticator others, Map<ConnectionType,
     }
 
     @Override
-    public Authenticator behind(ConnectionType connection) {
+    public Authenticator forConnection(ConnectionType connection) {
         return own.getOrDefault(connection, others);
     }
 
     @Override
     public Optional<User> anonymous(ConnectionType connection) {
-        return behind(connection).anonymous(connection);
+        return forConnection(connection).anonymous(connection);
     }
 
     @Override
@@ -47,11 +47,11 @@ public record PerListenerAuthenticator(Authenticator others, Map<ConnectionType,
 
     @Override
     public CompletableFuture<AuthResult> authenticate(AuthRequest authRequest) {
-        return behind(authRequest.connection()).authenticate(authRequest);
+        return forConnection(authRequest.connection()).authenticate(authRequest);
     }
 
     @Override
     public CompletableFuture<AuthResult> reauthenticate(AuthRequest authRequest, String calloutJwt) {
-        return behind(authRequest.connection()).reauthenticate(authRequest, calloutJwt);
+        return forConnection(authRequest.connection()).reauthenticate(authRequest, calloutJwt);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.access;
 
-/** Why somebody isn't let in, or has to leave: in the words that clients know. */
+/** The reasons for refusing or disconnecting a client, with the error texts that NATS clients recognize. */
 public enum Refusal {
     VIOLATION("Authorization Violation"),
     USER_EXPIRED("User Authentication Expired"),

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.access;
 
-/** Why somebody isn't let in: in words for the log. */
+/** Thrown when credentials or a JWT are refused. The message gives the reason, for the log. */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which subjects a user may publish or subscribe to. An entry is a subject, or a subject and a queue with a blank between
- * them.
+ * The subjects that a user may publish or subscribe to. An entry is a subject, optionally followed by a space and a
+ * queue group.
  *
- * @param allow null means all
- * @param deny wins over what is allowed
+ * @param allow null allows all subjects
+ * @param deny takes precedence over {@code allow}
  */
 public record SubjectPermissions(@Nullable List<String> allow, List<String> deny) {
     public static final SubjectPermissions ALL = new SubjectPermissions(null, List.of());
@@ -22,7 +22,10 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         deny = List.copyOf(deny);
     }
 
-    /** The first entry that is neither a subject nor, if queues may be named, a subject and a queue. */
+    /**
+     * Returns the first entry that is neither a valid subject nor, with {@code withQueues}, a subject and a queue
+     * group.
+     */
     public Optional<String> invalidEntry(boolean withQueues) {
         return Stream.concat(allow == null ? Stream.empty() : allow.stream(), deny.stream())
                 .filter(entry ->
@@ -30,17 +33,17 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
                 .findFirst();
     }
 
-    /** True where a message may be sent to the literal subject. */
+    /** True if publishing to the literal subject is allowed. */
     public boolean permitsPublish(String subject) {
         return (allow == null || anyMatches(allow, subject)) && !anyMatches(deny, subject);
     }
 
-    /** True if a message may be sent to each subject that this valid one covers. */
+    /** True if publishing is allowed to every subject that the given one matches. The given subject must be valid. */
     public boolean permitsPublishToAll(String subject) {
         return permitsSubscription(subject, "") && !mustFilter(subject, "");
     }
 
-    /** True where the subject, which may hold wildcards, may be subscribed to. {@code queue} is empty for none. */
+    /** True if subscribing to the subject, which may have wildcards, is allowed. {@code queue} is empty for none. */
     public boolean permitsSubscription(String subject, String queue) {
         if (!Subject.isValid(subject)) {
             return true;
@@ -49,7 +52,7 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return (allow == null || isAllowed(allow, wanted, queue)) && !isDenied(wanted, queue);
     }
 
-    /** True where some of what the permitted subscription matches must not be seen. */
+    /** True if a permitted subscription also matches denied subjects, so that its messages must be filtered. */
     public boolean mustFilter(String subject, String queue) {
         if (deny.isEmpty() || !Subject.hasWildcard(subject)) {
             return false;
@@ -63,7 +66,7 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return false;
     }
 
-    /** True where a message to the literal subject may reach a subscription that must be filtered. */
+    /** True if a message on the literal subject may be delivered to a subscription that must be filtered. */
     public boolean permitsDelivery(String subject, String queue) {
         for (String entry : deny) {
             if (queueFits(entry, queue) && subjectOf(entry).matches(subject)) {
@@ -82,7 +85,7 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return false;
     }
 
-    /** If entries name queues for the subject, a queue has to be one of these. */
+    /** If any matching entry names a queue group, a queue subscription must match one of those entries. */
     private static boolean isAllowed(List<String> entries, Subject wanted, String queue) {
         boolean isPlainAllowed = false;
         boolean namesQueues = false;
@@ -111,7 +114,7 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return false;
     }
 
-    /** An entry without a queue is about any. */
+    /** An entry without a queue group applies to every subscription. */
     private static boolean queueFits(String entry, String queue) {
         return entry.indexOf(' ') < 0 || (!queue.isEmpty() && queueOf(entry).matches(queue));
     }

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.api.Descriptions.Described;
+import io.tidemark.gateway.api.StatusFetcher.Described;
 import io.tidemark.gateway.api.request.ApiCall;
 import io.tidemark.gateway.api.request.ApiResponse;
 import io.tidemark.gateway.api.request.ApiServices;
@@ -20,21 +20,21 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
-/** What an account uses and may use; who the asking user is. */
+/** Handles {@code $JS.API.INFO}, which reports an account's JetStream usage and limits. */
 final class AccountApi {
     private final ApiServices services;
     private final StreamIndex index;
-    private final Descriptions descriptions;
+    private final StatusFetcher descriptions;
     private final ApiCounters counters;
 
-    AccountApi(ApiServices services, StreamIndex index, Descriptions descriptions, ApiCounters counters) {
+    AccountApi(ApiServices services, StreamIndex index, StatusFetcher descriptions, ApiCounters counters) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
         this.counters = counters;
     }
 
-    /** The account's use and limits. Streams whose leader doesn't answer are left out of the sums. */
+    /** Returns the account's usage and limits. Streams whose leader doesn't respond are left out of the sums. */
     CompletableFuture<ApiResponse> info(ApiCall call) {
         ApiUse api = new ApiUse(counters.total(call.account()), counters.errors(call.account()));
         String domain = services.server().domain();
@@ -44,7 +44,7 @@ final class AccountApi {
                         json, use(streams), call.limits().caps(), tiers(streams, call.limits()), domain, api)));
     }
 
-    /** One for each tier that the account may use, or does. */
+    /** One entry for each tier that the account has limits for or has streams in. */
     private static List<TierUse> tiers(List<Described> streams, AccountLimits limits) {
         if (limits.tiers().isEmpty()) {
             return List.of();
@@ -81,7 +81,7 @@ final class AccountApi {
                 .sum();
     }
 
-    /** Every replica's counts. */
+    /** Counts the bytes of every replica. */
     private static long heldBytes(Described described) {
         long bytes = described.status().map(status -> status.state().bytes()).orElse(0L);
         return bytes * described.stream().config().replicas();

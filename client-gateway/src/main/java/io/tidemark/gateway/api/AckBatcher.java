@@ -25,9 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the acks that one event loop reads, so that those of one consumer travel together. Owned by that loop, which
- * calls {@link #flush} when its read has ended; {@link ApiRouter} flushes before any other request, so that no pull
- * overtakes an ack.
+ * Batches the acks that one event loop reads, per consumer. Owned by that loop, which calls {@link #flush} after each
+ * read. {@link ApiRouter} also flushes before any other request, so that a pull never overtakes an ack.
  */
 public final class AckBatcher {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
@@ -38,7 +37,9 @@ public final class AckBatcher {
     private final String domain;
     private final Map<String, String> accountHashes;
     private final Map<Target, List<Ack>> open = new LinkedHashMap<>();
-    /** The consumer of the last ack: the next ones are mostly for it, too. Null before the first. */
+    /**
+     * Caches the consumer of the last ack, since the next acks are usually for the same one. Null before the first ack.
+     */
     private @Nullable Known latest;
 
     AckBatcher(StreamIndex index, StreamClient streams, String domain, Map<String, String> accountHashes) {
@@ -52,7 +53,7 @@ public final class AckBatcher {
         return new ConcurrentHashMap<>();
     }
 
-    /** Takes a message to {@code $JS.ACK.…}. */
+    /** Handles a message to {@code $JS.ACK.…}. */
     Handling ack(ApiRequest request) {
         Known last = latest;
         if (last != null && last.revision == index.revision() && last.account.equals(request.account())) {
@@ -93,7 +94,7 @@ public final class AckBatcher {
         return Handling.HANDLED;
     }
 
-    /** Takes a message to {@code $JS.FC.…}. */
+    /** Handles a message to {@code $JS.FC.…}. */
     Handling flowControl(ApiRequest request) {
         List<String> tokens = Tokens.of(request.subject());
         int at = flowControlAsset(tokens, request.account());
@@ -113,7 +114,7 @@ public final class AckBatcher {
         return Handling.HANDLED;
     }
 
-    /** 0 where the header isn't there, or is no number. */
+    /** Returns 0 if the header is missing or isn't a number. */
     private static long number(ApiRequest request, String header) {
         String value = HeaderBlock.value(request.headers(), header);
         return value != null && value.matches("[0-9]{1,18}") ? Long.parseLong(value) : 0;
@@ -132,7 +133,7 @@ public final class AckBatcher {
                 payload.next());
     }
 
-    /** Sends what was gathered. */
+    /** Sends the batched acks. */
     public void flush() {
         if (open.isEmpty()) {
             return;
@@ -150,12 +151,15 @@ public final class AckBatcher {
         }
     }
 
-    /** A failure isn't looked at: a lost ack means a redelivery, and a client that waits for an answer asks again. */
+    /** Failures are ignored: a lost ack causes a redelivery, and a client that waits for a confirmation retries. */
     private void send(Target target, List<Ack> acks) {
         streams.ask(new Acks(target.stream, target.consumer, acks), DEADLINE);
     }
 
-    /** Where the stream's name stands: {@code $JS.FC.stream.consumer.x} or {@code $JS.FC.domain.hash.stream.consumer.x}. */
+    /**
+     * Returns the index of the stream name in {@code $JS.FC.stream.consumer.x} or {@code
+     * $JS.FC.domain.hash.stream.consumer.x}; -1 for any other subject.
+     */
     private int flowControlAsset(List<String> tokens, String account) {
         if (tokens.size() == 5) {
             return 2;
@@ -168,10 +172,13 @@ public final class AckBatcher {
         return known != null ? known : accountHashes.computeIfAbsent(account, ShortHash::of);
     }
 
-    /** @param revision of the image that says so */
+    /** @param revision the revision of the meta image in which the consumer was looked up */
     private record Known(long revision, String account, AckSubject subject, Target target) {}
 
-    /** Compared once per ack: what a record is given for that takes longer than all the rest. */
+    /**
+     * Compared once per ack. The generated {@code equals} and {@code hashCode} of a record would take longer than the
+     * rest of the ack's handling.
+     */
     private record Target(int stream, String consumer) {
         @Override
         public boolean equals(Object other) {

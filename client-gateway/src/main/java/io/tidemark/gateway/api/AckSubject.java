@@ -6,16 +6,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a delivered message's reply subject says.
+ * The parsed reply subject of a delivered message, in its short or long form.
  *
  * <pre>
  *   $JS.ACK.stream.consumer.count.stream sequence.consumer sequence.time.pending
  *   $JS.ACK.domain or _.account hash.stream.consumer.count.stream sequence.consumer sequence.time.pending[.token…]
  * </pre>
  *
- * @param streamSequence -1 where the token is no number: such an ack is dropped
- * @param consumerSequence 0 where the token is no number
- * @param deliveredCount 0 where the token is no number
+ * @param streamSequence -1 if the token isn't a number; such an ack is dropped
+ * @param consumerSequence 0 if the token isn't a number
+ * @param deliveredCount 0 if the token isn't a number
  */
 record AckSubject(String stream, String consumer, int deliveredCount, long streamSequence, long consumerSequence) {
     static final String PREFIX = "$JS.ACK.";
@@ -24,7 +24,7 @@ record AckSubject(String stream, String consumer, int deliveredCount, long strea
     private static final int LONG_TOKENS = 11;
     private static final int MAX_DIGITS = 18;
 
-    /** Empty where the form is neither, or the domain or the account isn't the one given. */
+    /** Returns empty if the subject has neither form, or names another domain or account. */
     static Optional<AckSubject> parse(String subject, String domain, String accountHash) {
         int[] dots = new int[SHORT_TOKENS];
         int count = 0;
@@ -43,13 +43,13 @@ record AckSubject(String stream, String consumer, int deliveredCount, long strea
         return Optional.empty();
     }
 
-    /** True where the long form's domain and account, the third and the fourth token, are these. */
+    /** True if the long form's domain and account hash (the third and fourth tokens) match the given ones. */
     static boolean isOurs(List<String> tokens, String domain, String accountHash) {
         return tokens.get(2).equals(domain.isEmpty() ? "_" : domain)
                 && tokens.get(3).equals(accountHash);
     }
 
-    /** Null where the subject isn't the short form of the same consumer's as the known one. */
+    /** Returns null unless the subject has the short form and names the same stream and consumer as {@code known}. */
     static @Nullable AckSubject ofSame(AckSubject known, String subject) {
         int consumerAt = PREFIX.length() + known.stream.length() + 1;
         int from = consumerAt + known.consumer.length() + 1;

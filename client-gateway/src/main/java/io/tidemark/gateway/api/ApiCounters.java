@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the requests that this server answered, by account. Any thread. */
+/** Counts the API requests that this server answered, by account. Thread-safe. */
 public final class ApiCounters {
     private final Map<String, Counters> byAccount = new ConcurrentHashMap<>();
 
@@ -26,14 +26,14 @@ public final class ApiCounters {
         return counters == null ? 0 : counters.errors.sum();
     }
 
-    /** How many requests of all accounts were answered. */
+    /** The number of answered requests, across all accounts. */
     public long total() {
         return byAccount.values().stream()
                 .mapToLong(counters -> counters.total.sum())
                 .sum();
     }
 
-    /** How many of them were refused. */
+    /** The number of error responses, across all accounts. */
     public long errors() {
         return byAccount.values().stream()
                 .mapToLong(counters -> counters.errors.sum())

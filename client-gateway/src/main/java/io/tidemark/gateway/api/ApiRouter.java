@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows which subjects the API has and who answers each. Called on event loops, any of them; what must keep its order
- * (acks, pulls, flow control) is on its way when a call returns.
+ * Routes JetStream API subjects to their handlers. May be called on any event loop. Messages that must stay in order
+ * (acks, pulls, flow control) are batched or sent before the call returns.
  */
 public final class ApiRouter {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
@@ -63,7 +63,7 @@ public final class ApiRouter {
     /** Operations of the system account, by verb. */
     private final Map<String, ApiOperation> systemOperations = new HashMap<>();
 
-    /** Without a bound on unanswered requests. */
+    /** Creates a router with no limit on requests in flight. */
     public ApiRouter(ApiServices services) {
         this(services, new RequestLimit(0));
     }
@@ -73,7 +73,7 @@ public final class ApiRouter {
         this.services = services;
         this.index = new StreamIndex(services.meta());
         this.advisories = new Advisories(services.replies(), services.server(), services.nowNanos());
-        Descriptions descriptions = new Descriptions(services);
+        StatusFetcher descriptions = new StatusFetcher(services);
         this.accounts = new AccountApi(services, index, descriptions, counters);
         this.streams = new StreamApi(services, index, descriptions, advisories);
         this.consumers = new ConsumerApi(services, index, descriptions, advisories);
@@ -84,26 +84,26 @@ public final class ApiRouter {
         registerSystem();
     }
 
-    /** One for each event loop, used only there. */
+    /** Creates the state for one event loop, to be used only on that loop. */
     public ApiLoop newLoop(FrameOperations frames) {
         return new ApiLoop(
                 new AckBatcher(index, services.streams(), services.server().domain(), accountHashes), frames);
     }
 
-    /** The events of the API; also where streams' leaders report theirs. */
+    /** The publisher of API advisories. Stream leaders also report their events through it. */
     public Advisories advisories() {
         return advisories;
     }
 
-    /** How many requests were answered, for display. */
+    /** The request counters, for monitoring. */
     public ApiCounters counters() {
         return counters;
     }
 
     /**
-     * Takes a message whose subject begins with {@code $JS.}.
+     * Handles a message whose subject begins with {@code $JS.}.
      *
-     * @param loop the calling event loop's
+     * @param loop the state of the calling event loop
      */
     public Handling handle(ApiRequest request, ApiLoop loop) {
         String subject = request.subject();
@@ -179,7 +179,7 @@ public final class ApiRouter {
                 clusters::stepDown);
     }
 
-    /** Without a cluster nats-server is silent on those that need one. */
+    /** Like nats-server, a standalone node doesn't respond to the operations that need a cluster. */
     private void registerSystem() {
         registerSystem(
                 "ACCOUNT.PURGE",
@@ -213,7 +213,7 @@ public final class ApiRouter {
         });
     }
 
-    /** The system account may ask for all of its operations; another one only for moves of its own streams. */
+    /** The system account may use all system operations. Any other account may only move its own streams. */
     private boolean mayAsk(ApiCall call) {
         return services.accounts().isSystem(call.account())
                 || call.operation().verb().startsWith("ACCOUNT.STREAM.")
@@ -262,7 +262,7 @@ public final class ApiRouter {
             List<String> arguments = tokens.subList(operation.verbTokens(), tokens.size());
             answer(request, operation, arguments, frames, isLevelTooHigh);
         }
-        // nats-server stays silent on API subjects that it doesn't know.
+        // nats-server doesn't respond to unknown API subjects.
         return Handling.HANDLED;
     }
 
@@ -309,15 +309,15 @@ public final class ApiRouter {
     }
 
     /**
-     * "Not found" is final to clients, and this node may not have heard yet of what another one has created: such an answer
-     * is given only if the newest picture of what exists says so too.
+     * Clients treat "not found" as final, but this node may not yet know of an asset created through another node. Such
+     * a response is therefore sent only if the latest meta image confirms it.
      */
     private CompletableFuture<ApiResponse> confirmed(ApiCall call) {
         MetaImage seen = services.meta().image();
         return call.operation()
                 .operation()
                 .answer(call)
-                .thenCompose(answer -> answer.denies()
+                .thenCompose(answer -> answer.isNotFound()
                         ? services.meta()
                                 .caughtUp()
                                 .thenCompose(revision -> revision > seen.revision() ? again(call, seen) : done(answer))
@@ -325,8 +325,8 @@ public final class ApiRouter {
     }
 
     /**
-     * Repeats a call that found nothing in an older image. A change isn't repeated on a stream or a consumer that has taken
-     * over the name: the request may be long given up, so the client has to ask again.
+     * Retries a call that found nothing in an older meta image. A change isn't retried if the name now belongs to a
+     * different stream or consumer: the client may have abandoned the request long ago, so it must send it again.
      */
     private CompletableFuture<ApiResponse> again(ApiCall call, MetaImage seen) {
         MetaImage now = services.meta().image();
@@ -353,7 +353,7 @@ public final class ApiRouter {
         return one.isPresent() && other.isPresent() && !one.equals(other);
     }
 
-    /** The operation, done once this node's picture of what exists is as new as the meta leader's. */
+    /** Wraps the operation so that it runs once this node's meta image has caught up with the meta leader's. */
     private Operation current(Operation operation) {
         return call -> services.meta().caughtUp().thenCompose(revision -> operation.answer(call));
     }

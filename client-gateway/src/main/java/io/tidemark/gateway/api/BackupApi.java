@@ -37,8 +37,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Backups and restores: the requests for them, and what their clients send while one is under way. Each has a thread of its
- * own, where it may block; the methods here don't.
+ * Handles snapshot and restore requests, and the acks and chunks that clients send during them. Each job runs on its
+ * own thread and may block there; the request handlers don't block.
  */
 final class BackupApi {
     static final String PREFIX = "$JS.SNAPSHOT.";
@@ -50,7 +50,7 @@ final class BackupApi {
 
     private final ApiServices services;
     private final StreamIndex index;
-    private final Descriptions descriptions;
+    private final StatusFetcher descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
     private final Map<String, InProgress<SnapshotJob>> snapshots = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class BackupApi {
 
     private record InProgress<J>(String account, J job) {}
 
-    BackupApi(ApiServices services, StreamIndex index, Descriptions descriptions, Advisories advisories) {
+    BackupApi(ApiServices services, StreamIndex index, StatusFetcher descriptions, Advisories advisories) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
@@ -69,7 +69,10 @@ final class BackupApi {
         clusters = new ClusterViews(services.server());
     }
 
-    /** One for each job that may be under way; a job that comes while the last one ends waits, and isn't rejected. */
+    /**
+     * One thread for each job that may be in progress. A job that arrives while the previous one is finishing is
+     * queued, not rejected.
+     */
     private static ExecutorService threads() {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 2 * MAX_IN_FLIGHT,
@@ -82,7 +85,10 @@ final class BackupApi {
         return threads;
     }
 
-    /** Counts and adds at once, since requests come on many threads. False where too many are under way. */
+    /**
+     * Checks the limits and registers the job atomically, since requests arrive on many threads. Returns false if too
+     * many jobs are in progress.
+     */
     private static <J> boolean claim(Map<String, InProgress<J>> inFlight, String account, String id, J job) {
         synchronized (inFlight) {
             long own = inFlight.values().stream()
@@ -94,7 +100,7 @@ final class BackupApi {
         }
     }
 
-    /** Takes what belongs to a backup or restore that is under way. Returns false where the subject is none of theirs. */
+    /** Passes a snapshot ack or restore chunk to its job. Returns false if the subject belongs to no running job. */
     boolean take(ApiRequest request) {
         if (request.subject().startsWith(SNAPSHOT_ACK)) {
             List<String> tokens = Tokens.of(request.subject());
@@ -144,7 +150,7 @@ final class BackupApi {
             StreamConfigJson.write(json, status.config());
             StreamInfoJson.writeState(json, status.state(), Map.of(), List.of(), status.consumerCount());
         });
-        // Clients begin to listen for chunks when they have the answer.
+        // Clients subscribe to the chunks only after they receive the response.
         return answer.andThen(() -> threads.execute(() -> {
             try {
                 job.run();
@@ -194,7 +200,7 @@ final class BackupApi {
         });
     }
 
-    /** False where too many are under way. */
+    /** Returns false if too many restores are in progress. */
     private boolean begin(ApiCall call, String chunks, StreamRestorer restorer) {
         RestoreJob job = new RestoreJob(services, advisories, call, restorer, uploads, () -> restored(call));
         if (!claim(restores, call.account(), chunks, job)) {
@@ -211,7 +217,7 @@ final class BackupApi {
         return true;
     }
 
-    /** The restored stream, as the answer to its last chunk shows it. Blocks. */
+    /** Builds the response to the last chunk, which is the restored stream's info. Blocks. */
     private Bytes restored(ApiCall call) {
         StreamAssignment stream = index.find(call.account(), call.streamName());
         StreamResponse response = stream == null

@@ -21,18 +21,18 @@ import io.tidemark.stream.model.ShortHash;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The API's operations on who leads and who carries what. */
+/** Handles the API's cluster operations: leader step-down, stream moves, and peer and server removal. */
 final class ClusterApi {
     private final ApiServices services;
     private final StreamIndex index;
-    private final Descriptions descriptions;
+    private final StatusFetcher descriptions;
     private final StreamApi streams;
     private final Advisories advisories;
 
     ClusterApi(
             ApiServices services,
             StreamIndex index,
-            Descriptions descriptions,
+            StatusFetcher descriptions,
             StreamApi streams,
             Advisories advisories) {
         this.services = services;
@@ -42,7 +42,9 @@ final class ClusterApi {
         this.advisories = advisories;
     }
 
-    /** A stream and its consumers have one leader: a consumer's steps down with it. */
+    /**
+     * A stream and its consumers share one leader, so stepping down a consumer's leader also steps down the stream's.
+     */
     CompletableFuture<ApiResponse> stepDown(ApiCall call) {
         return ofStream(
                 call,
@@ -64,7 +66,7 @@ final class ClusterApi {
         return leader;
     }
 
-    /** Whether the next leader is wanted in another cluster than this one, which is the only one. */
+    /** True if the request wants the next leader in another cluster. No other cluster exists. */
     private boolean isElsewhere(ClusterRequest request) {
         return request.successor().preferred().isEmpty() && !services.server().isIn(request.cluster());
     }
@@ -74,7 +76,7 @@ final class ClusterApi {
                 new MetaReply.Refused(JetStreamApiError.NO_SUITABLE_PEERS.with("no replacement peer connected")));
     }
 
-    /** Has another node carry the stream in the place of the one that is named. */
+    /** Moves the stream's replica from the named peer to another node. */
     CompletableFuture<ApiResponse> removePeer(ApiCall call) {
         return ofStream(call, request -> stream -> {
             if (request.peer().isEmpty()) {
@@ -82,14 +84,14 @@ final class ClusterApi {
             }
             return stream.peers().stream()
                     .map(PeerId::node)
-                    .filter(node -> isNamed(node, request.peer()))
+                    .filter(node -> hasExactSubscription(node, request.peer()))
                     .findFirst()
-                    .map(node -> services.meta().move(stream.id(), new Move.Wish(Move.Cause.PEER_REMOVAL, node)))
+                    .map(node -> services.meta().move(stream.id(), new Move.MoveTarget(Move.Cause.PEER_REMOVAL, node)))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER));
         });
     }
 
-    /** Has another node carry the stream in the place of the one that is named, or else of its first. */
+    /** Moves the stream's replica from the named server, or from its first peer if none is named, to another node. */
     CompletableFuture<ApiResponse> move(ApiCall call) {
         return call.with(ClusterRequestJson.readMove(call.body()), request -> {
             StreamAssignment stream = index.find(call.account(), call.streamName());
@@ -103,7 +105,7 @@ final class ClusterApi {
                     .map(PeerId::node)
                     .filter(node -> request.server().isEmpty() || node.equals(request.server()))
                     .findFirst()
-                    .map(node -> new Move.Wish(Move.Cause.RELOCATION, node, request.tags()))
+                    .map(node -> new Move.MoveTarget(Move.Cause.RELOCATION, node, request.tags()))
                     .map(wish -> services.meta().move(stream.id(), wish))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER))
                     .thenCompose(reply -> streams.updated(call, reply));
@@ -126,7 +128,7 @@ final class ClusterApi {
                 .thenCompose(reply -> streams.updated(call, reply));
     }
 
-    /** For the system account. */
+    /** System account only. */
     CompletableFuture<ApiResponse> stepDownMeta(ApiCall call) {
         return call.with(
                 ClusterRequestJson.read(call.body()),
@@ -136,7 +138,7 @@ final class ClusterApi {
                         .thenCompose(reply -> answered(call, reply)));
     }
 
-    /** For the system account: the node is gone for good, and others take over what it carried. */
+    /** System account only. Removes the node permanently; other nodes take over its replicas. */
     CompletableFuture<ApiResponse> removeServer(ApiCall call) {
         return ofServer(
                 call,
@@ -149,12 +151,12 @@ final class ClusterApi {
     }
 
     /**
-     * For the system account: others take over what the node carries, and it stays in the cluster. A group for which there is
-     * no other node stays, and the answer is its refusal.
+     * System account only. Moves the node's replicas to other nodes, and keeps the node in the cluster. A group with no
+     * replacement node stays in place, and the response is the error for that group.
      */
     CompletableFuture<ApiResponse> evacuateServer(ApiCall call) {
         return ofServer(call, node -> {
-            Move.Wish wish = new Move.Wish(Move.Cause.WHOLE_GROUP, node.node());
+            Move.MoveTarget wish = new Move.MoveTarget(Move.Cause.WHOLE_GROUP, node.node());
             return services.meta().image().streams().groups().stream()
                     .map(group -> group.iterator().next())
                     .filter(stream -> stream.replicas().destination().contains(node))
@@ -166,7 +168,10 @@ final class ClusterApi {
         });
     }
 
-    /** For the system account. A minority can't know what a majority has committed, so it is never made one. */
+    /**
+     * System account only. Always refused: a minority can't know which entries the majority committed, so the quorum is
+     * never lowered.
+     */
     CompletableFuture<ApiResponse> rescue(ApiCall call) {
         return call.refused(JetStreamApiError.RESCUE_NOT_APPLIED.with("lowering the quorum is not supported"));
     }
@@ -176,7 +181,7 @@ final class ClusterApi {
         return call.with(ClusterRequestJson.read(call.body()), request -> {
             String wanted = request.peerId().isEmpty() ? request.peer() : request.peerId();
             return services.meta().image().nodes().values().stream()
-                    .filter(node -> isNamed(node.name(), wanted))
+                    .filter(node -> hasExactSubscription(node.name(), wanted))
                     .findFirst()
                     .map(node -> action.apply(node.raft().id()))
                     .orElseGet(() -> refused(
@@ -202,8 +207,8 @@ final class ClusterApi {
         });
     }
 
-    /** Nodes are called by their names, or by the ids that responses show beside them. */
-    private static boolean isNamed(String node, String wanted) {
+    /** A request may identify a node by its name or by the peer id that responses show. */
+    private static boolean hasExactSubscription(String node, String wanted) {
         return node.equals(wanted) || ShortHash.of(node).equals(wanted);
     }
 

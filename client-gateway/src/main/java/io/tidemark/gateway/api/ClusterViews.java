@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What responses show of the group that carries a stream and its consumers. */
+/** Builds the cluster info in API responses from the Raft group of a stream and its consumers. */
 public final class ClusterViews {
     private static final int SHOWN_ID_DIGITS = 8;
 
-    /** nats-server replicates within its system account and says so. */
+    /** nats-server replicates through its system account and reports that account here. */
     private static final String TRAFFIC_ACCOUNT = "$SYS";
 
     private final ServerIdentity server;
@@ -23,15 +23,15 @@ public final class ClusterViews {
         this.server = server;
     }
 
-    /** Null on a server without a cluster. */
+    /** Returns null on a standalone server. */
     @Nullable
     ClusterView of(@Nullable StreamAssignment stream, GroupStatus group) {
         return server.isClustered() ? always(stream, group) : null;
     }
 
     /**
-     * A consumer's state is copied with its stream's, to as many replicas. It names no more of them than it asked for. Null
-     * on a server without a cluster.
+     * A consumer's state is replicated with its stream, to the same replicas. The view lists only as many replicas as
+     * the consumer requested. Returns null on a standalone server.
      */
     @Nullable
     ClusterView ofConsumer(@Nullable StreamAssignment stream, ConsumerConfig consumer, GroupStatus group) {
@@ -55,7 +55,7 @@ public final class ClusterViews {
                         members));
     }
 
-    /** Shows a lone server's name too. */
+    /** Returns a view even on a standalone server, to show the server's name. */
     ClusterView always(@Nullable StreamAssignment stream, GroupStatus group) {
         return new ClusterView(
                 server.clusterName(),
@@ -65,7 +65,7 @@ public final class ClusterViews {
                 stream == null ? null : stream.replicas());
     }
 
-    /** Such as {@code S-R3F-1f3a9c02}: replicas, storage, the group's id. */
+    /** A name such as {@code S-R3F-1f3a9c02}: replica count, storage type and the end of the group's id. */
     public static String groupName(StreamAssignment stream) {
         String id = stream.group().value().toString().replace("-", "");
         return "S-R" + stream.peers().size() + stream.config().storage().name().charAt(0) + "-"

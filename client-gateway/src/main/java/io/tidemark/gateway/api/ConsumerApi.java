@@ -52,32 +52,32 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The API's operations on consumers. */
+/** Handles the API's consumer operations, including pull requests. */
 final class ConsumerApi {
     private static final int GENERATED_NAME_LENGTH = 8;
 
-    /** A pull whose stream has no leader for so long is lost; its client has asked again by then. */
+    /** A pull request is dropped if its stream has no leader for this long. The client has retried by then. */
     private static final Duration PULL_DEADLINE = Duration.ofSeconds(30);
 
     private static final Duration UNPIN_DEADLINE = Duration.ofSeconds(5);
 
-    /** Longer bodies of pull requests aren't kept. */
+    /** Pull request bodies longer than this aren't cached. */
     private static final int MAX_KNOWN_BYTES = 256;
 
-    /** How often a create is tried that others overtook. */
+    /** The maximum number of attempts for a create that conflicts with concurrent requests. */
     private static final int MAX_ATTEMPTS = 5;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private final ApiServices services;
     private final StreamIndex index;
-    private final Descriptions descriptions;
+    private final StatusFetcher descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
-    /** Clients ask in the same words again and again. */
+    /** Caches the last parsed pull body, since clients repeat the same one. */
     private volatile PullBody lastPull = new PullBody(Bytes.EMPTY, PullRequestJson.read(Bytes.EMPTY));
 
-    ConsumerApi(ApiServices services, StreamIndex index, Descriptions descriptions, Advisories advisories) {
+    ConsumerApi(ApiServices services, StreamIndex index, StatusFetcher descriptions, Advisories advisories) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
@@ -189,7 +189,9 @@ final class ConsumerApi {
                         : call.refused(reply));
     }
 
-    /** Answered once the stream's leader has heard of it: nothing is delivered after the answer. */
+    /**
+     * Responds only after the stream's leader has applied the pause, so that nothing is delivered after the response.
+     */
     private CompletableFuture<ApiResponse> paused(
             ApiCall call, DesiredConsumer consumer, MetaReply.Put put, long untilNanos) {
         String name = consumer.config().name();
@@ -220,7 +222,7 @@ final class ConsumerApi {
                         : call.success(nothing -> {}));
     }
 
-    /** nats-server doesn't answer where the consumer isn't there. */
+    /** Like nats-server, sends no response if the consumer doesn't exist. */
     CompletableFuture<ApiResponse> reset(ApiCall call) {
         return known(call)
                 .map(found -> call.with(ConsumerResetRequestJson.read(call.body()), first -> reset(call, found, first))
@@ -243,7 +245,9 @@ final class ConsumerApi {
                         : call.refused(((FrameOutcome.Declined) outcome).reason()));
     }
 
-    /** {@code CONSUMER.MSG.NEXT.stream.consumer}: on its way to the leader when this returns. */
+    /**
+     * Handles {@code CONSUMER.MSG.NEXT.stream.consumer}. The pull has been submitted to the leader when this returns.
+     */
     Handling next(ApiRequest request, String streamName, String consumer, boolean isLevelTooHigh) {
         StreamAssignment stream = index.find(request.account(), streamName);
         if (stream == null || !stream.consumers().containsKey(consumer)) {
@@ -267,7 +271,7 @@ final class ConsumerApi {
         return Handling.HANDLED;
     }
 
-    /** No leader is known to have the pull: its client is to ask again. */
+    /** The status for a pull that may not have reached a leader. Either status makes the client retry. */
     private static StatusLine endOfPull(Throwable failure) {
         boolean isLeaderLost = UnavailableException.causeOf(failure) instanceof UnavailableException unavailable
                 && unavailable.reason() == UnavailableException.Reason.UNKNOWN_OUTCOME;
@@ -286,7 +290,7 @@ final class ConsumerApi {
         return spec;
     }
 
-    /** A request that expires isn't brought to a leader later than that. */
+    /** A pull request isn't forwarded to a leader after it has expired. */
     private static Duration deadline(PullSpec spec) {
         Duration expires = Duration.ofNanos(spec.expiresNanos());
         return spec.expiresNanos() > 0 && expires.compareTo(PULL_DEADLINE) < 0 ? expires : PULL_DEADLINE;
@@ -322,7 +326,7 @@ final class ConsumerApi {
         });
     }
 
-    /** A push consumer that somebody listens to keeps its subject. */
+    /** True if the update changes the deliver subject of a push consumer that has subscribers, which isn't allowed. */
     private boolean movesListener(ApiCall call, @Nullable DesiredConsumer known, ConsumerConfig config, Action action) {
         if (known == null || action == Action.CREATE || !config.isPush()) {
             return false;
@@ -352,7 +356,8 @@ final class ConsumerApi {
                     if (reply instanceof MetaReply.Put put) {
                         return created(call, config.name(), put);
                     }
-                    // Another request was faster: this node hears of it in a moment, and sees who listens there.
+                    // A concurrent request won. Retry shortly, when this node has seen that change and can check its
+                    // deliver subject for subscribers.
                     boolean isOvertaken = reply instanceof MetaReply.Refused refused
                             && refused.reason().error() == JetStreamApiError.CONSUMER_NAME_IN_USE;
                     return isOvertaken && attempts > 1
@@ -374,7 +379,7 @@ final class ConsumerApi {
         });
     }
 
-    /** Publishes an advisory where a consumer is created or updated while it is paused. */
+    /** Publishes a pause advisory if the created or updated consumer is paused. */
     private void tellPause(ApiCall call, String consumer) {
         StreamAssignment stream = index.find(call.account(), call.streamName());
         DesiredConsumer known = stream == null ? null : stream.consumers().get(consumer);
@@ -386,7 +391,10 @@ final class ConsumerApi {
         }
     }
 
-    /** Answered once the stream has applied it, or its leader is away for too long: then it will. */
+    /**
+     * Responds once the stream has applied the deletion, or after a timeout if it has no leader. The stream then
+     * applies it later.
+     */
     private CompletableFuture<ApiResponse> deleted(
             ApiCall call, StreamAssignment stream, String consumer, MetaReply reply) {
         if (!(reply instanceof MetaReply.Done done)) {
@@ -403,7 +411,7 @@ final class ConsumerApi {
         return described(call, response, 0);
     }
 
-    /** @param resetSequence where the consumer was told to begin anew; 0: it wasn't */
+    /** @param resetSequence the sequence that the consumer was reset to; 0 if it wasn't reset */
     private ApiResponse described(ApiCall call, StreamResponse response, long resetSequence) {
         if (response instanceof ConsumerStatuses statuses
                 && !statuses.consumers().isEmpty()) {
@@ -427,7 +435,7 @@ final class ConsumerApi {
                         : JetStreamApiError.CONSUMER_NOT_FOUND.rejected());
     }
 
-    /** Writes the consumers' infos; consumers whose leader hasn't answered are listed as missing. */
+    /** Writes the consumers' infos. Consumers whose leader didn't respond are listed as missing. */
     private void writeInfos(
             Json json, StreamAssignment stream, List<String> names, Optional<ConsumerStatuses> statuses) {
         String streamName = stream.config().name();
@@ -466,7 +474,7 @@ final class ConsumerApi {
                         : JetStreamApiError.CONSUMER_NOT_FOUND);
     }
 
-    /** Sorted, without those that are the server's own. */
+    /** Returns the sorted consumer names, without the server's internal (direct) consumers. */
     private static List<String> names(StreamAssignment stream) {
         TreeMap<String, DesiredConsumer> sorted = new TreeMap<>(stream.consumers());
         sorted.values().removeIf(consumer -> consumer.config().direct());
@@ -487,11 +495,14 @@ final class ConsumerApi {
 
     private record Known(StreamAssignment stream, DesiredConsumer consumer) {}
 
-    /** Whether the name in the request's subject fits those in its body; each create subject has its own rule. */
+    /**
+     * Checks the consumer name in the request's subject against the names in its body. Each create subject has its own
+     * rule.
+     */
     private interface NameRule {
         Optional<Rejected> check(String name, ConsumerConfigRequest request);
     }
 
-    /** A pull request's body, and what it says. */
+    /** A pull request's body and its parsed form. */
     private record PullBody(Bytes body, PullSpec spec) {}
 }

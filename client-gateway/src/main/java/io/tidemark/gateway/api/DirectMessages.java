@@ -9,7 +9,7 @@ import io.tidemark.stream.command.StreamResponse.Messages;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.StoredMessage;
 
-/** Sends what a direct get found: raw messages, with what isn't in them as headers. */
+/** Sends the responses to a direct get: the raw messages, with their metadata added as headers. */
 final class DirectMessages {
     private final ApiServices services;
     private final ApiRequest request;
@@ -30,9 +30,9 @@ final class DirectMessages {
     }
 
     /**
-     * The messages, then the line that ends them.
+     * Sends the messages, followed by the end-of-batch status.
      *
-     * @param upToSequence the ceiling to repeat in requests for more; -1 where there is none
+     * @param upToSequence the upper bound that the client repeats in follow-up requests; -1 for none
      */
     void batch(Messages found, boolean withHeaders, long upToSequence) {
         long pending = found.pending() + found.messages().size();
@@ -44,7 +44,7 @@ final class DirectMessages {
             send(withHeaders ? HeaderBlock.withLines(message.headers(), lines) : Bytes.EMPTY, message.payload());
             last = message.sequence();
         }
-        // nats-server doesn't count what it sent without headers.
+        // nats-server doesn't subtract messages sent without headers from the pending count.
         long left = withHeaders ? pending : total;
         String upTo = upToSequence < 0 ? "" : "Nats-UpTo-Sequence: " + upToSequence + "\r\n";
         send(

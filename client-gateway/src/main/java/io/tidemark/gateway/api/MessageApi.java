@@ -32,18 +32,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The API's operations on messages, and the direct gets. */
+/** Handles the API's message operations: get, delete and direct get. */
 final class MessageApi {
     private static final Logger LOG = LoggerFactory.getLogger(MessageApi.class);
 
     private static final int MAX_SUBJECTS = 1024;
-    /** The result of a search under an invalid subject, where nothing can be stored. */
+    /** The result for an invalid subject, on which no message can be stored. */
     private static final Messages NOTHING = new Messages(List.of(), 0, 0, 0);
 
     private static final long MAX_BATCH_BYTES = 64 << 20;
-    /** Small messages take far more memory than their bytes. */
+    /** Small messages take far more memory than their size suggests. */
     private static final int MAX_BATCH_MESSAGES = 100_000;
-    /** How long a stream may be silent before a mirror answers for it: less than clients wait. */
+    /** How long to wait for a stream before trying a mirror. Shorter than the clients' timeout. */
     private static final Duration BEFORE_MIRROR = Duration.ofSeconds(2);
 
     private final ApiServices services;
@@ -60,7 +60,7 @@ final class MessageApi {
             if (stream == null) {
                 return call.refused(JetStreamApiError.STREAM_NOT_FOUND);
             }
-            return read(stream, query.selector(), Descriptions.DEADLINE)
+            return read(stream, query.selector(), StatusFetcher.DEADLINE)
                     .thenApply(response -> got(call, query, response));
         });
     }
@@ -81,8 +81,9 @@ final class MessageApi {
     }
 
     /**
-     * {@code DIRECT.GET.stream}, and with the subject behind it for its last message. Linearizable here: whoever reads
-     * after an ack finds the message, unless the stream is away and a mirror answers.
+     * Handles {@code DIRECT.GET.stream}, and {@code DIRECT.GET.stream.subject} for the last message on a subject. Reads
+     * are linearizable: a read after a publish ack finds the message, unless the stream is unavailable and a mirror
+     * responds.
      */
     Handling direct(ApiRequest request, String streamName, List<String> subject, boolean isLevelTooHigh) {
         List<StreamAssignment> streams = answering(request.account(), streamName);
@@ -108,7 +109,7 @@ final class MessageApi {
         return Handling.HANDLED;
     }
 
-    /** The streams that answer direct gets under a name: the stream itself, then its mirrors. */
+    /** The streams that serve direct gets for a name: the stream itself, then its mirrors. */
     private List<StreamAssignment> answering(String account, String name) {
         List<StreamAssignment> streams = new ArrayList<>(1);
         StreamAssignment origin = index.find(account, name);
@@ -127,7 +128,7 @@ final class MessageApi {
     private void askInTurn(List<StreamAssignment> streams, ApiRequest request, MessageQuery query) {
         StreamAssignment stream = streams.get(0);
         boolean isLast = streams.size() == 1;
-        read(stream, bounded(query.selector()), isLast ? Descriptions.DEADLINE : BEFORE_MIRROR)
+        read(stream, bounded(query.selector()), isLast ? StatusFetcher.DEADLINE : BEFORE_MIRROR)
                 .whenComplete((response, failure) -> {
                     if (failure == null || isLast) {
                         answer(
@@ -142,7 +143,7 @@ final class MessageApi {
                 });
     }
 
-    /** What a direct get may bring at once; nats-server's limit on what a client has pending. */
+    /** Caps the size of a direct get batch. The byte cap is nats-server's limit on a client's pending bytes. */
     private static MessageSelector bounded(MessageSelector selector) {
         return new MessageSelector(
                 selector.kind(),
@@ -185,7 +186,7 @@ final class MessageApi {
         json.bytesIfAny("data", message.payload()).time("time", message.timeNanos());
     }
 
-    /** A stream without a leader sends nothing: the client asks again when its time is over. */
+    /** Sends nothing if the stream has no leader: the client times out and retries. */
     private static void answer(
             DirectMessages answer, MessageQuery query, @Nullable StreamResponse response, @Nullable Throwable failure) {
         boolean isMulti = query.selector().kind() == MessageSelector.Kind.LAST_OF_EACH;

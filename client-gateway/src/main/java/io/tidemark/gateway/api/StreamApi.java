@@ -1,6 +1,6 @@
 package io.tidemark.gateway.api;
 
-import io.tidemark.gateway.api.Descriptions.Described;
+import io.tidemark.gateway.api.StatusFetcher.Described;
 import io.tidemark.gateway.api.account.AccountReservations;
 import io.tidemark.gateway.api.advisory.Advisories;
 import io.tidemark.gateway.api.request.ApiCall;
@@ -39,18 +39,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The API's operations on streams. */
+/** Handles the API's stream operations. */
 final class StreamApi {
     private static final int PURGE_STEPS_AT_ONCE = 4;
     private static final int DELETES_AT_ONCE = 64;
 
     private final ApiServices services;
     private final StreamIndex index;
-    private final Descriptions descriptions;
+    private final StatusFetcher descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
 
-    StreamApi(ApiServices services, StreamIndex index, Descriptions descriptions, Advisories advisories) {
+    StreamApi(ApiServices services, StreamIndex index, StatusFetcher descriptions, Advisories advisories) {
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
@@ -160,7 +160,7 @@ final class StreamApi {
                         : call.refused(reply));
     }
 
-    /** For the system account: deletes all streams of the call's account, some at a time. */
+    /** System account only. Deletes all streams of the call's account, in batches. */
     CompletableFuture<ApiResponse> deleteAll(ApiCall call) {
         List<StreamAssignment> all = List.copyOf(index.all(call.account()));
         CompletableFuture<Void> done = CompletableFuture.allOf();
@@ -199,8 +199,9 @@ final class StreamApi {
     }
 
     /**
-     * A purge of many messages takes several steps, so that others needn't wait for all of it. A few of them are under way at
-     * once: each goes on where the one before it in the log has ended, whatever it was told. Steps that still search for what to keep go alone.
+     * A large purge runs in several steps, so that it doesn't block other operations. A few steps are in flight at
+     * once: each continues from the end of the previous step in the log, regardless of its own start position. Steps
+     * that are still searching for the messages to keep run one at a time.
      */
     private static CompletableFuture<ApiResponse> purged(ApiCall call, int stream, FrameOutcome outcome, long before) {
         if (!(outcome instanceof FrameOutcome.Purged purged)) {
@@ -219,7 +220,7 @@ final class StreamApi {
         return next.thenCompose(last -> purged(call, stream, last, count));
     }
 
-    /** What two steps in a row have done; the later one knows what is left. */
+    /** Combines the outcomes of two consecutive steps. The later one has the remaining work. */
     private static FrameOutcome together(FrameOutcome first, FrameOutcome second) {
         return first instanceof FrameOutcome.Purged one && second instanceof FrameOutcome.Purged other
                 ? new FrameOutcome.Purged(one.count() + other.count(), other.rest())
@@ -244,7 +245,7 @@ final class StreamApi {
     }
 
     private CompletableFuture<ApiResponse> created(ApiCall call, MetaReply.Put put) {
-        // nats-server says did_create for a repeated create too, unless it's clustered.
+        // nats-server also reports did_create for a repeated create, unless it is clustered.
         boolean didCreate = put.created() || !services.server().isClustered();
         return described(call, put).thenApply(response -> {
             if (put.created()) {
@@ -261,7 +262,7 @@ final class StreamApi {
         return limits.maxConsumers() > 0 && config.limits().maxConsumers() > limits.maxConsumers();
     }
 
-    /** True where more replicas bring the stream among those that the limits are for. */
+    /** True if raising the replica count moves the stream into the tier of these limits. */
     private static boolean isRaised(AccountLimits limits, StreamConfig known, StreamConfig config) {
         return config.replicas() > known.replicas() && limits.weight(known.replicas()) == 0;
     }
@@ -283,7 +284,7 @@ final class StreamApi {
         return services.meta().updateStream(call.account(), config).thenCompose(reply -> updated(call, reply));
     }
 
-    /** The answer to a change of the call's stream: its info, once it has applied the change. */
+    /** The response to an update of the call's stream: its info, once it has applied the change. */
     CompletableFuture<ApiResponse> updated(ApiCall call, MetaReply reply) {
         if (!(reply instanceof MetaReply.Put put)) {
             return call.refused(reply);
@@ -317,14 +318,16 @@ final class StreamApi {
         StreamInfoJson.write(json, status, clusters.of(stream, status.group()), now());
     }
 
-    /** In lists and in answers to updates, nats-server names the domain only where there is no cluster. */
+    /** In list and update responses, nats-server includes the domain only on a standalone server. */
     private void writeLoneDomain(Json json) {
         json.textIfAny(
                 "domain",
                 services.server().isClustered() ? "" : services.server().domain());
     }
 
-    /** In a cluster, where the stream has mirrors: all streams that its messages can be read from. */
+    /**
+     * If the server is clustered and the stream has mirrors, writes all streams from which its messages can be read.
+     */
     private void writeAlternates(Json json, ApiCall call) {
         ServerIdentity server = services.server();
         Set<String> mirrors = services.meta().image().streams().mirrorsOf(call.account(), call.streamName());
@@ -355,16 +358,16 @@ final class StreamApi {
                         .toList());
     }
 
-    /** nats-server writes null where there are none. */
+    /** nats-server writes null for an empty list. */
     private static void writeNames(Json json, List<String> names) {
         if (names.isEmpty()) {
-            json.nothing("streams");
+            json.nullField("streams");
         } else {
             json.texts("streams", names);
         }
     }
 
-    /** All zero where no subjects were asked for, and where none passes the filter. */
+    /** All fields are zero if no subjects were requested or none matches the filter. */
     private static void writeSubjectsPage(Json json, StreamStatus status, int offset) {
         boolean any = status.subjectsTotal() > 0;
         json.number("total", status.subjectsTotal())
@@ -377,7 +380,7 @@ final class StreamApi {
     }
 
     /**
-     * The account's streams that have a subject in common with this one, sorted by name.
+     * The account's streams whose subjects overlap the given one, sorted by name.
      *
      * @param subject empty for all streams
      */

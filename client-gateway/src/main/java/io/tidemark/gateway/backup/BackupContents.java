@@ -4,10 +4,10 @@ import io.tidemark.storage.Bytes;
 import java.util.List;
 
 /**
- * What a backup holds beside its messages. It was read to its end and found sound.
+ * The contents of a fully read and validated backup, apart from the messages themselves.
  *
  * @param state the stream's state when the backup began, as JSON; empty in archives of nats-server 2.14 and older
- * @param lastSequence the highest sequence that the archive speaks of, of a deleted message perhaps; 0: none
+ * @param lastSequence the highest sequence in the archive, possibly of a deleted message; 0 for none
  */
 public record BackupContents(Bytes state, List<ArchivedConsumer> consumers, long messages, long lastSequence) {
     public BackupContents {

@@ -2,7 +2,7 @@ package io.tidemark.gateway.backup;
 
 import java.io.IOException;
 
-/** A backup that can't be restored; the message says why. */
+/** Thrown if a backup can't be restored. The message gives the reason. */
 final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -9,43 +9,44 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A backup that lies in a file, written by nats-server 2.2 or newer, or by {@link BackupWriter}. Read it whole with
- * {@link #check} before its messages are used: marks of deleted ones may come behind them. One owner at a time.
+ * Reads a backup file written by nats-server 2.2 or newer, or by {@link BackupWriter}. Call {@link #check} before
+ * reading the messages, because a message's tombstone may come after it. Not thread-safe.
  */
 public final class BackupReader implements AutoCloseable {
     private final Path file;
     private final Archive archive;
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
 
-    /** Where messages go, in ascending order. */
+    /** Receives the messages in ascending sequence order. */
     public interface MessageSink {
         void take(ArchivedMessage message) throws IOException;
     }
 
-    /** One of the two formats of archives. */
+    /** One of the two archive formats. */
     interface Archive {
-        /** Reads all of it, and compares every checksum. */
+        /** Reads the whole archive and verifies every checksum. */
         BackupContents check(InputStream content) throws IOException;
 
-        /** Reads it once more, after {@link #check}. */
+        /** Reads the archive again, after {@link #check}, and passes its messages to the sink. */
         void messages(InputStream content, MessageSink sink) throws IOException;
     }
 
-    private BackupReader(Path file, Archive archive, KeptBytes kept) {
+    private BackupReader(Path file, Archive archive, ReaderMemory kept) {
         this.kept = kept;
         this.file = file;
         this.archive = archive;
     }
 
     /**
-     * Finds out which format the file has.
+     * Opens the file and detects its format.
      *
-     * @param stream the name of the stream that it was taken from
-     * @param firstSequence what the stream's state says: messages below it were removed; older archives don't hold that
+     * @param stream the name of the stream that was backed up
+     * @param firstSequence the first sequence in the stream's state. Messages below it were removed, which older
+     *     archives don't record.
      */
     public static BackupReader open(Path file, String stream, long firstSequence, RestoreMemory memory)
             throws IOException {
-        KeptBytes kept = new KeptBytes(memory);
+        ReaderMemory kept = new ReaderMemory(memory);
         try (InputStream content = content(file, kept)) {
             byte[] first = content.readNBytes(BackupWriter.MAGIC.length);
             return new BackupReader(
@@ -79,13 +80,13 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** Gives its memory back. */
+    /** Releases the memory reserved for this reader. */
     @Override
     public void close() {
         kept.release();
     }
 
-    private static InputStream content(Path file, KeptBytes kept) throws IOException {
+    private static InputStream content(Path file, ReaderMemory kept) throws IOException {
         return new S2Input(new BufferedInputStream(Files.newInputStream(file), 1 << 16), kept);
     }
 }

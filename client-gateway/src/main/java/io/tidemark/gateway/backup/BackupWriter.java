@@ -7,14 +7,15 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes a backup as nats-server 2.15 does: compressed, the stream's state, then its consumers, then its messages in order.
+ * Writes a backup in the format of nats-server 2.15: a compressed archive of the stream's state, then its consumers,
+ * then its messages in order.
  *
  * <pre>
  *   archive   "NATSARC1" | entry* | end (five zeros)
  *   entry     name size | time (nanoseconds) | sequence | header size | payload size | name | headers | payload
  * </pre>
  *
- * Numbers are varints, the time is zig-zag coded. One owner at a time.
+ * Numbers are varints; the time is zig-zag encoded. Not thread-safe.
  */
 public final class BackupWriter implements Closeable {
     static final byte[] MAGIC = "NATSARC1".getBytes(StandardCharsets.US_ASCII);
@@ -25,7 +26,7 @@ public final class BackupWriter implements Closeable {
     private final OutputStream out;
     private final byte[] varint = new byte[MAX_VARINT];
 
-    /** Begins with the stream's state, as JSON; it has to say how many consumers follow. */
+    /** Writes the first entry: the stream's state as JSON, which must include the number of consumers that follow. */
     public BackupWriter(OutputStream compressed, Bytes state, long timeNanos) throws IOException {
         out = new SnappyOutput(compressed);
         out.write(MAGIC);
@@ -40,7 +41,7 @@ public final class BackupWriter implements Closeable {
         write(message.subject(), message.timeNanos(), message.sequence(), message.headers(), message.payload());
     }
 
-    /** Ends the archive: without this it counts as cut off. */
+    /** Writes the end marker. An archive without it is treated as truncated. */
     @Override
     public void close() throws IOException {
         out.write(new byte[5]);

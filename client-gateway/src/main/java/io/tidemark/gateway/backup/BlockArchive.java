@@ -17,17 +17,17 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * The format of nats-server 2.2 to 2.14: a tar archive of the files that the stream had on disk.
+ * Reads the backup format of nats-server 2.2 to 2.14: a tar archive of the stream's files on disk.
  *
  * <pre>
  *   meta.inf            the stream's config, JSON
- *   msgs/N.blk          records of messages, and marks of deleted ones (see {@link BlockRecords})
- *   msgs/N.idx          2.9 and older: what was deleted in block N, in front of it
+ *   msgs/N.blk          message records and tombstones (see {@link BlockRecords})
+ *   msgs/N.idx          2.9 and older: the deleted sequences of block N; precedes the block
  *   obs/NAME/meta.inf   a consumer's config, JSON
- *   obs/NAME/o.dat      how far it has got
+ *   obs/NAME/o.dat      the consumer's state
  * </pre>
  *
- * Other files only save nats-server work.
+ * The other files only speed up nats-server and are ignored.
  */
 final class BlockArchive implements BackupReader.Archive {
     private static final Pattern BLOCK = Pattern.compile("msgs/(\\d+)\\.(blk|idx)");
@@ -41,16 +41,16 @@ final class BlockArchive implements BackupReader.Archive {
     private final String stream;
     private final long firstSequence;
     private final SequenceSet deleted;
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
 
-    BlockArchive(String stream, long firstSequence, KeptBytes kept) {
+    BlockArchive(String stream, long firstSequence, ReaderMemory kept) {
         this.kept = kept;
         this.deleted = new SequenceSet(kept);
         this.stream = stream;
         this.firstSequence = firstSequence;
     }
 
-    /** What was found of a consumer so far. */
+    /** The parts of a consumer that have been read so far. */
     private static final class Consumer {
         private String config = "";
         private long floorConsumer;
@@ -70,7 +70,7 @@ final class BlockArchive implements BackupReader.Archive {
     @Override
     public BackupContents check(InputStream content) throws IOException {
         Map<String, Consumer> consumers = new TreeMap<>();
-        boolean isNamed = false;
+        boolean hasExactSubscription = false;
         TarArchiveInputStream files = new TarArchiveInputStream(content);
         long[] seen = {0, 0};
         for (TarArchiveEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
@@ -89,14 +89,14 @@ final class BlockArchive implements BackupReader.Archive {
                 read(file, files, consumers.computeIfAbsent(consumer.group(1), name -> new Consumer()));
             } else if (path.equals("meta.inf")) {
                 checkName(text(files));
-                isNamed = true;
+                hasExactSubscription = true;
             } else if (path.equals("errors.txt")) {
                 throw new BackupException("the backup failed when it was taken: " + text(files));
             } else if (!IGNORED.matcher(path).matches() && !file.isDirectory()) {
                 throw new BackupException("unexpected content: " + path);
             }
         }
-        if (!isNamed) {
+        if (!hasExactSubscription) {
             throw new BackupException("meta.inf is missing");
         }
         List<ArchivedConsumer> archived = new ArrayList<>();
@@ -123,7 +123,7 @@ final class BlockArchive implements BackupReader.Archive {
         }
     }
 
-    /** Counts messages, and keeps the highest sequence. */
+    /** Counts the messages in {@code seen[0]} and keeps the highest sequence in {@code seen[1]}. */
     private void checkBlock(String number, InputStream in, long[] seen) throws IOException {
         BlockRecords records = new BlockRecords(stream, number, in, kept);
         long last = 0;

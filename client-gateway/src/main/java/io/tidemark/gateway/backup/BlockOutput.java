@@ -3,7 +3,7 @@ package io.tidemark.gateway.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Cuts what is written into blocks of one size. For one thread. */
+/** An output stream that splits its data into fixed-size blocks. Not thread-safe. */
 public abstract class BlockOutput extends OutputStream {
     private final byte[] block;
     private int filled;
@@ -13,14 +13,14 @@ public abstract class BlockOutput extends OutputStream {
     }
 
     /**
-     * Takes the next block.
+     * Writes the next block.
      *
-     * @param block reused afterwards
-     * @param size smaller than the array only where {@link #endBlock} was called
+     * @param block reused after the call
+     * @param size smaller than the array only if {@link #endBlock} was called
      */
     protected abstract void writeBlock(byte[] block, int size) throws IOException;
 
-    /** Writes what doesn't fill a block as a smaller one. */
+    /** Writes any buffered bytes as a short block. */
     protected final void endBlock() throws IOException {
         if (filled > 0) {
             int size = filled;

@@ -9,15 +9,15 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one block file of nats-server, little-endian:
+ * A cursor over the records of one nats-server block file. A record is little-endian:
  *
  * <pre>
- *   size (4, of all; highest bit: has headers) | sequence (8) | time (8, nanoseconds) | subject size (2) | subject
- *            | header size (4, where there are headers) | headers | payload | checksum (8)
+ *   size (4, total; highest bit: has headers) | sequence (8) | time (8, nanoseconds) | subject size (2) | subject
+ *            | header size (4, if there are headers) | headers | payload | checksum (8)
  * </pre>
  *
- * The sequence's highest bit says that its message was erased or never was, the next one that the record only marks a message
- * as deleted. Starts before the first record. One owner at a time.
+ * The sequence's highest bit marks a message that was erased or never existed; the next bit marks a tombstone. The
+ * cursor starts before the first record. Not thread-safe.
  */
 final class BlockRecords {
     private static final int MIN_SIZE = 30;
@@ -26,20 +26,20 @@ final class BlockRecords {
     private static final long TOMBSTONE = 1L << 62;
 
     private final InputStream in;
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
     private final String number;
     private final HighwayHash hash;
     private ByteBuffer record = ByteBuffer.allocate(0);
     private boolean hasHeaders;
 
-    BlockRecords(String stream, String number, InputStream in, KeptBytes kept) {
+    BlockRecords(String stream, String number, InputStream in, ReaderMemory kept) {
         this.kept = kept;
         this.in = in;
         this.number = number;
         hash = HighwayHash.keyed(stream + "-" + number);
     }
 
-    /** Moves on; false at the end. */
+    /** Advances to the next record. Returns false at the end. */
     boolean next() throws IOException {
         byte[] prefix = in.readNBytes(4);
         if (prefix.length == 0) {
@@ -67,7 +67,7 @@ final class BlockRecords {
         return record.getLong(0) & ~(ERASED | TOMBSTONE);
     }
 
-    /** The record says only that a message, perhaps of another block, was deleted. */
+    /** True if the record only marks a message, possibly in another block, as deleted. */
     boolean isTombstone() {
         return (record.getLong(0) & TOMBSTONE) != 0;
     }

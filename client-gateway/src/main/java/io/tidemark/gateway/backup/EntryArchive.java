@@ -8,18 +8,18 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The format of nats-server 2.15, see {@link BackupWriter}. */
+/** Reads the backup format of nats-server 2.15, which {@link BackupWriter} describes. */
 final class EntryArchive implements BackupReader.Archive {
     private static final int MAX_NAME = 1 << 20;
     private static final int MAX_CONTENT = 96 << 20;
 
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
 
-    EntryArchive(KeptBytes kept) {
+    EntryArchive(ReaderMemory kept) {
         this.kept = kept;
     }
 
-    /** One entry; the end has an empty name. */
+    /** One archive entry. The end marker has an empty name. */
     private record Entry(Bytes name, long timeNanos, long sequence, Bytes headers, Bytes payload) {
         boolean isEnd() {
             return name.isEmpty();
@@ -101,7 +101,7 @@ final class EntryArchive implements BackupReader.Archive {
         return (int) size;
     }
 
-    /** Grows with what is there, not with what is announced. */
+    /** Allocates memory as the data arrives, instead of trusting the declared size. */
     private static Bytes bytes(DataInputStream in, int size) throws IOException {
         byte[] read = in.readNBytes(size);
         if (read.length < size) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** HighwayHash with 64 bits: the checksum of nats-server's message blocks. One owner at a time. */
+/** 64-bit HighwayHash, the checksum of nats-server's message blocks. Not thread-safe. */
 final class HighwayHash {
     private static final int PACKET = 32;
     private static final long[] INIT_0 = {
@@ -29,7 +29,7 @@ final class HighwayHash {
         reset();
     }
 
-    /** nats-server's keys are hashes of names: of a stream, or of a stream and a block's number. */
+    /** nats-server derives the key by hashing a name: the stream's, or the stream's plus a block number. */
     static HighwayHash keyed(String name) {
         try {
             return new HighwayHash(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
@@ -65,7 +65,7 @@ final class HighwayHash {
         return this;
     }
 
-    /** The hash of what came since the last call; begins anew. */
+    /** Returns the hash of the data added since the last call, and resets the state. */
     long finish() {
         if (filled > 0) {
             mixRemainder();

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.backup;
 
-/** The part of the heap that all restores of a node share. Any thread. */
+/** The heap budget that all restores on a node share. Thread-safe. */
 public final class RestoreMemory {
     private long left;
 
@@ -8,7 +8,7 @@ public final class RestoreMemory {
         left = bytes;
     }
 
-    /** False if not so much is left; then nothing is taken. */
+    /** Reserves the bytes. Returns false, and reserves nothing, if too few are left. */
     public synchronized boolean take(long bytes) {
         boolean fits = bytes <= left;
         left -= fits ? bytes : 0;

@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * Reads Snappy's framing format and its extension S2, which nats-server writes: repeated offsets, and blocks of up to 4 MB.
- * Every frame's checksum is compared; what is damaged fails with {@link BackupException}.
+ * Decompresses Snappy's framing format and its S2 extension, which nats-server writes and which adds repeated offsets
+ * and blocks of up to 4 MB. Verifies every frame's checksum; corrupt input fails with {@link BackupException}.
  */
 final class S2Input extends InputStream {
     private static final int MAX_BLOCK = 4 << 20;
@@ -16,12 +16,12 @@ final class S2Input extends InputStream {
     private static final int CHECKSUM = 4;
 
     private final DataInputStream in;
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
     private byte[] block = new byte[0];
     private int at;
     private int end;
 
-    S2Input(InputStream in, KeptBytes kept) {
+    S2Input(InputStream in, ReaderMemory kept) {
         this.kept = kept;
         this.in = new DataInputStream(in);
     }
@@ -117,7 +117,7 @@ final class S2Input extends InputStream {
         }
     }
 
-    /** The literals and copies of one compressed block. */
+    /** Decodes the literals and copies of one compressed block. */
     private static final class Elements {
         private final byte[] from;
         private int next;
@@ -129,7 +129,7 @@ final class S2Input extends InputStream {
             this.from = from;
         }
 
-        byte[] decode(KeptBytes kept) throws BackupException {
+        byte[] decode(ReaderMemory kept) throws BackupException {
             long length = 0;
             int shift = 0;
             int octet;
@@ -169,7 +169,7 @@ final class S2Input extends InputStream {
             size += length;
         }
 
-        /** With an offset of 0, S2 repeats the last one, and the length may be longer. */
+        /** In S2, an offset of 0 repeats the previous offset and allows longer lengths. */
         private void nearCopy(int tag) throws BackupException {
             int distance = (tag & 0xe0) << 3 | octet();
             int code = tag >> 2 & 7;

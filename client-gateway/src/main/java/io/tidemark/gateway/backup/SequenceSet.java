@@ -4,16 +4,16 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Sequences of deleted messages, which may lie far apart: a bit each, in pages. One owner at a time. */
+/** A sparse set of the sequences of deleted messages: one bit each, in pages. Not thread-safe. */
 final class SequenceSet {
     private static final int PAGE_BITS = 10;
     private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
 
     private final Map<Long, BitSet> pages = new HashMap<>();
 
-    private final KeptBytes kept;
+    private final ReaderMemory kept;
 
-    SequenceSet(KeptBytes kept) {
+    SequenceSet(ReaderMemory kept) {
         this.kept = kept;
     }
 

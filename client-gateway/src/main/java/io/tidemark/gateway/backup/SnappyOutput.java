@@ -26,7 +26,7 @@ final class SnappyOutput extends BlockOutput {
         out.write(HEADER);
     }
 
-    /** Ends the frame that has begun. */
+    /** Completes the current frame. */
     @Override
     public void flush() throws IOException {
         endBlock();

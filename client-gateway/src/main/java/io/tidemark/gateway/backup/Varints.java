@@ -3,7 +3,7 @@ package io.tidemark.gateway.backup;
 import java.io.DataInputStream;
 import java.io.IOException;
 
-/** Reads numbers as Go's {@code encoding/binary} writes them. */
+/** Reads varints as Go's {@code encoding/binary} writes them. */
 final class Varints {
     private static final int MAX_BITS = 64;
 

@@ -1,6 +1,7 @@
 /**
- * The format of nats-server's stream backups: {@code BackupWriter} writes one while the stream is read, {@code BackupReader}
- * reads those of every version. Knows files and streams of bytes, nothing of clients, requests or JSON. Calls may block.
+ * The file formats of nats-server's stream backups. {@code BackupWriter} writes a backup while the stream is being
+ * read; {@code BackupReader} reads the formats of all versions. This package deals only with files and byte streams,
+ * not with clients, requests or JSON. Calls may block.
  */
 @NullMarked
 package io.tidemark.gateway.backup;

@@ -3,11 +3,11 @@ package io.tidemark.gateway.json;
 import io.tidemark.storage.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/** When a request's body says nothing. */
+/** Detects request bodies that are empty or aren't JSON. */
 public final class EmptyBody {
     private EmptyBody() {}
 
-    /** No bytes, or {@code {}} with blanks around. */
+    /** True for no bytes, only whitespace, or {@code {}} with optional whitespace around it. */
     public static boolean isEmpty(Bytes body) {
         if (body.isEmpty()) {
             return true;
@@ -16,7 +16,10 @@ public final class EmptyBody {
         return body.size() <= 64 && (text.isEmpty() || text.equals("{}"));
     }
 
-    /** True where the first character that is no blank opens an object or array: what optional bodies are read for. */
+    /**
+     * True if the first non-whitespace character opens an object or array. An optional body is parsed only in that
+     * case.
+     */
     public static boolean looksLikeJson(Bytes body) {
         for (int i = 0; i < body.size(); i++) {
             char c = (char) body.at(i);
@@ -27,7 +30,7 @@ public final class EmptyBody {
         return false;
     }
 
-    /** The body's text without the blanks around it. */
+    /** The body's text without surrounding whitespace. */
     public static String text(Bytes body) {
         return new String(body.toArray(), StandardCharsets.UTF_8).strip();
     }

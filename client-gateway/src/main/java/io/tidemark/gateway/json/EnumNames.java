@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The names of an enum's constants in JSON, and the text for what is none. Built once, then immutable. */
+/**
+ * Maps an enum's constants to their JSON names, and holds the error text for an unknown value. Immutable once built.
+ */
 public final class EnumNames<E extends Enum<E>> {
     private final Map<String, E> byName = new LinkedHashMap<>();
     private final Map<E, String> names;
@@ -19,7 +21,7 @@ public final class EnumNames<E extends Enum<E>> {
         this.complaint = complaint;
     }
 
-    /** With the text that most of nats-server's enums have. */
+    /** Creates a mapping with the error text that most of nats-server's enums use. */
     public static <E extends Enum<E>> EnumNames<E> of(Class<E> type) {
         return new EnumNames<>(type, value -> "can not unmarshal " + quote(JsonTree.textOf(value)));
     }
@@ -34,13 +36,13 @@ public final class EnumNames<E extends Enum<E>> {
         return Objects.requireNonNull(names.get(constant), constant.name());
     }
 
-    /** Changes the message for values that aren't strings: for these enums nats-server complains of the type first. */
+    /** Reports a type error for values that aren't strings. For these enums, nats-server checks the type first. */
     public EnumNames<E> ofStrings() {
         onlyStrings = true;
         return this;
     }
 
-    /** Throws {@link JsonProblem} where the value is none of the names. */
+    /** Throws {@link JsonProblem} if the value isn't one of the names. */
     public E parse(Object value, Place place) {
         if (onlyStrings && value != JsonTree.NULL) {
             GoValue.text(value, place);

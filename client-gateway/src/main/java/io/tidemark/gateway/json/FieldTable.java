@@ -14,10 +14,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of an API type, each named once, in nats-server's order: how it is read into a draft {@code D}, and how it is
- * written from a value {@code V}.
+ * The JSON mapping of an API type. Each field is declared once, in nats-server's order, with how it is read into a
+ * draft {@code D} and how it is written from a value {@code V}.
  *
- * <p>Keys match exactly, else without regard to case; {@code null} leaves a field alone. Built once, then immutable.
+ * <p>Keys are matched exactly first, then case-insensitively. A {@code null} value leaves the field unchanged.
+ * Immutable once built.
  */
 public final class FieldTable<D, V> {
     private final String goType;
@@ -33,12 +34,15 @@ public final class FieldTable<D, V> {
         this.strict = strict;
     }
 
-    /** A table that refuses keys which it doesn't know. The type is named as in Go, for messages. */
+    /** Creates a table that refuses unknown keys. {@code goType} is the type's name in Go, for error messages. */
     public static <D, V> FieldTable<D, V> strict(String goType) {
         return new FieldTable<>("server." + goType, goType, "", true);
     }
 
-    /** A strict table for a type that embeds another in Go: messages show the embedded type in the path of each field. */
+    /**
+     * Creates a strict table for a Go type that embeds another. Error messages show the embedded type in each field's
+     * path.
+     */
     public static <D, V> FieldTable<D, V> strictEmbedded(String goType, String embedded) {
         return new FieldTable<>("server." + goType, goType, embedded + ".", true);
     }
@@ -47,7 +51,7 @@ public final class FieldTable<D, V> {
         return new FieldTable<>("server." + goType, goType, "", false);
     }
 
-    /** When a field is written. */
+    /** Whether a field is always written, or omitted when it is empty. */
     public enum Shown {
         ALWAYS,
         IF_ANY
@@ -83,7 +87,7 @@ public final class FieldTable<D, V> {
         return add(new Field<>(name, reader, false, writer));
     }
 
-    /** A field that is only read. */
+    /** Adds a field that is read but never written. */
     public FieldTable<D, V> input(String name, Reader<D> reader) {
         return field(name, reader, null);
     }
@@ -143,7 +147,10 @@ public final class FieldTable<D, V> {
                         : (json, value) -> json.flagIfAny(name, from.test(value)));
     }
 
-    /** An enum, always written. Any value that isn't one of the names is an error, {@code null} too. */
+    /**
+     * Adds an enum field, which is always written. Any value other than one of the names is an error, including {@code
+     * null}.
+     */
     public <E extends Enum<E>> FieldTable<D, V> oneOf(
             String name, EnumNames<E> names, BiConsumer<D, E> set, Function<V, E> from) {
         return add(new Field<>(
@@ -153,12 +160,12 @@ public final class FieldTable<D, V> {
                 (json, value) -> json.text(name, names.nameOf(from.apply(value)))));
     }
 
-    /** Fields of a nested object that are read into the same draft. */
+    /** Adds a nested object whose fields are read into the same draft. */
     public FieldTable<D, V> nested(String name, FieldTable<D, ?> table, @Nullable BiConsumer<Json, V> writer) {
         return field(name, (draft, value, place) -> table.readAt(value, draft, place), writer);
     }
 
-    /** Reads a body into the draft; the result is made from it, or says with Go's text what is wrong. */
+    /** Reads a body into the draft and builds the result from it. An invalid body is refused with Go's error text. */
     public <T> Checked<T> read(JsonBody body, D draft, Function<D, Checked<T>> finish) {
         try {
             readAt(JsonTree.parse(body.bytes()), draft, new Place("", "", body.isStrict()));

@@ -9,11 +9,11 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * Times as Go writes them into JSON: RFC 3339 in UTC, nanoseconds without trailing zeros. Values are nanoseconds since the
- * epoch.
+ * Formats and parses times as Go writes them in JSON: RFC 3339 in UTC, with nanoseconds and no trailing zeros. Values
+ * are nanoseconds since the epoch.
  */
 public final class GoTime {
-    /** Go's zero time: what is shown where there is none. */
+    /** Go's zero time, which stands for an unset time. */
     public static final String ZERO = "0001-01-01T00:00:00Z";
 
     private static final long NANOS = 1_000_000_000L;
@@ -24,7 +24,7 @@ public final class GoTime {
 
     private GoTime() {}
 
-    /** 0 and what a long can't hold is the zero time. */
+    /** Formats 0 and {@code Long.MIN_VALUE} (a time too early for a long) as the zero time. */
     public static String format(long epochNanos) {
         if (epochNanos == 0 || epochNanos == Long.MIN_VALUE) {
             return ZERO;
@@ -43,7 +43,7 @@ public final class GoTime {
         return text + "." + digits.substring(0, end) + "Z";
     }
 
-    /** Empty where the text is no RFC 3339 time; times beyond a long become the nearest one. */
+    /** Returns empty if the text isn't an RFC 3339 time. Times outside the range of a long are clamped. */
     public static OptionalLong parse(String text) {
         if (!RFC3339.matcher(text).matches()) {
             return OptionalLong.empty();

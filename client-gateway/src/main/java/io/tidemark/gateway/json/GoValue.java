@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads single values as Go's decoder does, with its texts where the type is wrong. */
+/** Reads single JSON values as Go's decoder does, with the same error texts for wrong types. */
 public final class GoValue {
     private static final BigInteger MAX_UNSIGNED = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
     private GoValue() {}
 
     /**
-     * Where a value stands, for messages.
+     * The location of a value, for error messages.
      *
      * @param struct the Go type that holds the field, empty for the body itself
-     * @param path the field's names from the body on, joined by dots
+     * @param path the field names from the root of the body, joined by dots
      */
     public record Place(String struct, String path, boolean isStrict) {
         public static final Place BODY = new Place("", "", true);
@@ -26,7 +26,7 @@ public final class GoValue {
             return new Place(goStruct, path.isEmpty() ? name : path + "." + name, isStrict);
         }
 
-        /** This place as Go names it where the field's type is embedded: with that type in the path. */
+        /** Returns this location as Go names it in an embedded type, with that type in the path. */
         public Place embedded(String goType) {
             return new Place(struct, goType + "." + path, isStrict);
         }
@@ -51,7 +51,7 @@ public final class GoValue {
         throw place.mismatch(kind(value), "bool");
     }
 
-    /** A whole number of a signed Go type of that many bits. */
+    /** Reads an integer of a signed Go type with the given number of bits. */
     public static long signed(Object value, Place place, String type, int bits) {
         BigInteger number = whole(value, place, type);
         if (number.bitLength() >= bits) {
@@ -68,7 +68,7 @@ public final class GoValue {
         return number.longValue();
     }
 
-    /** Go's {@code int}, which has 64 bits; what is beyond ours becomes the nearest one. */
+    /** Reads Go's 64-bit {@code int}, clamped to the range of a Java int. */
     public static int integer(Object value, Place place) {
         long number = signed(value, place, "int", 64);
         return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));

@@ -18,13 +18,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Writes one JSON object, field by field, in the order of the calls. What ends in {@code IfAny} leaves the field out
- * where it is empty, 0 or false. One owner at a time.
+ * Writes one JSON object, field by field, in call order. Methods whose names end in {@code IfAny} omit the field if it
+ * is empty, 0 or false. Not thread-safe.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** As Go indents: scripts search monitoring pages as text. */
+    /** Indents as Go does, because scripts search monitoring responses as text. */
     private static final DefaultPrettyPrinter INDENTED = new DefaultPrettyPrinter(Separators.createDefaultInstance()
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                     .withObjectEmptySeparator("")
@@ -37,12 +37,12 @@ public final class Json {
         this.out = out;
     }
 
-    /** The object whose fields the caller writes. */
+    /** Returns a compact object with the fields that the caller writes. */
     public static Bytes object(Consumer<Json> fields) {
         return written(fields, Form.COMPACT);
     }
 
-    /** An object for people to read: each level is indented by two more spaces. */
+    /** Returns a pretty-printed object, indented by two spaces per level. */
     public static Bytes pretty(Consumer<Json> fields) {
         return written(fields, Form.PRETTY);
     }
@@ -114,12 +114,12 @@ public final class Json {
         return epochNanos == 0 ? this : time(name, epochNanos);
     }
 
-    /** In base 64. */
+    /** Writes the value in base 64. */
     public Json bytesIfAny(String name, Bytes value) {
         return value.isEmpty() ? this : text(name, Base64.getEncoder().encodeToString(value.toArray()));
     }
 
-    public Json nothing(String name) {
+    public Json nullField(String name) {
         return write(() -> out.writeNullField(name));
     }
 
@@ -189,7 +189,7 @@ public final class Json {
         return items.isEmpty() ? this : object(name, json -> items.forEach(json::number));
     }
 
-    /** Writes an object as it was read. */
+    /** Writes a parsed object unchanged. */
     public Json copy(String name, JsonObject object) {
         return write(() -> {
             out.writeFieldName(name);
@@ -231,7 +231,7 @@ public final class Json {
         return this;
     }
 
-    /** A call of the generator. */
+    /** A call to the generator. */
     private interface Step {
         void run() throws IOException;
     }

@@ -3,9 +3,9 @@ package io.tidemark.gateway.json;
 import io.tidemark.storage.Bytes;
 
 /**
- * The body of a request to the API, and how it is to be read.
+ * The body of an API request, and how strictly to parse it.
  *
- * @param isStrict whether a field that the request's type doesn't have is an error; otherwise it is passed over
+ * @param isStrict whether an unknown field is an error; otherwise it is ignored
  */
 public record JsonBody(Bytes bytes, boolean isStrict) {
     public static JsonBody strict(Bytes bytes) {

@@ -9,11 +9,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** An object that others wrote, read with the defaults that they leave out: a value of another type counts as left out. */
+/**
+ * A lenient view of a parsed JSON object from an external source. An absent field, or one of the wrong type, reads as
+ * its default value.
+ */
 public record JsonObject(Map<?, ?> fields) {
     public static final JsonObject EMPTY = new JsonObject(Map.of());
 
-    /** Empty where the text isn't one JSON object. */
+    /** Returns empty unless the text is a single JSON object. */
     public static Optional<JsonObject> read(byte[] json) {
         try {
             return JsonTree.parse(Bytes.wrap(json)) instanceof Map<?, ?> fields
@@ -40,7 +43,10 @@ public record JsonObject(Map<?, ?> fields) {
         return whole.bitLength() < Long.SIZE ? OptionalLong.of(whole.longValue()) : OptionalLong.empty();
     }
 
-    /** {@code text}, {@code number} (a whole one of 64 bits), {@code flag}, {@code list}, {@code object}, {@code null} or {@code other}. */
+    /**
+     * Returns {@code text}, {@code number} (a 64-bit integer), {@code flag}, {@code list}, {@code object}, {@code null}
+     * or {@code other}.
+     */
     public static String typeOf(Object value) {
         if (value instanceof JsonNumber) {
             return whole(value).isPresent() ? "number" : "other";
@@ -54,7 +60,7 @@ public record JsonObject(Map<?, ?> fields) {
         return value instanceof Map ? "object" : "null";
     }
 
-    /** True if the field is an object, also an empty one. */
+    /** True if the field is an object, even an empty one. */
     public boolean hasObject(String name) {
         return fields.get(name) instanceof Map;
     }
@@ -67,7 +73,7 @@ public record JsonObject(Map<?, ?> fields) {
         return fields.get(name) instanceof Map<?, ?> map ? new JsonObject(map) : EMPTY;
     }
 
-    /** The list's elements that are texts; other elements are left out. */
+    /** The list's string elements; other elements are skipped. */
     public List<String> texts(String name) {
         return items(name).stream()
                 .filter(String.class::isInstance)
@@ -75,7 +81,7 @@ public record JsonObject(Map<?, ?> fields) {
                 .toList();
     }
 
-    /** The list's elements that are objects; other elements are left out. */
+    /** The list's object elements; other elements are skipped. */
     public List<JsonObject> objects(String name) {
         return items(name).stream()
                 .filter(Map.class::isInstance)
@@ -92,7 +98,7 @@ public record JsonObject(Map<?, ?> fields) {
         return fields.isEmpty();
     }
 
-    /** True where the field holds nothing but what Go takes for a left-out value: 0, false, an empty text or list. */
+    /** True if the field is absent or holds only Go zero values: 0, false, an empty string or an empty list. */
     public boolean isBlank(String name) {
         return isBlank(fields.get(name));
     }

@@ -1,6 +1,9 @@
 package io.tidemark.gateway.json;
 
-/** A body that can't be read, with Go's text. Never leaves the package: the mapping classes turn it into a value. */
+/**
+ * Thrown for a body that can't be parsed, with Go's error text. It never leaves this package and its subpackages: the
+ * mapping classes turn it into a result value.
+ */
 public final class JsonProblem extends RuntimeException {
     JsonProblem(String text) {
         super(text, null, false, false);
@@ -10,7 +13,7 @@ public final class JsonProblem extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** As Go says it where it reads leniently. */
+    /** The error text that Go gives when it parses leniently. */
     public String textWithoutOffset() {
         return text().equals("unexpected EOF")
                 ? "unexpected end of JSON input"

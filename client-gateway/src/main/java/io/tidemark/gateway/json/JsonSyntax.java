@@ -2,7 +2,7 @@ package io.tidemark.gateway.json;
 
 import io.tidemark.storage.Bytes;
 
-/** Finds where a body stops being JSON, and says so as Go does. Runs only on bodies that couldn't be parsed. */
+/** Locates the first syntax error in a body and describes it as Go does. Runs only on bodies that failed to parse. */
 final class JsonSyntax {
     private static final int MAX_DEPTH = 1_000;
 
@@ -81,7 +81,7 @@ final class JsonSyntax {
         leave();
     }
 
-    /** True where a comma follows: it is taken. The end stays. */
+    /** Consumes a comma and returns true, or returns false at the closing bracket without consuming it. */
     private boolean goesOn(char end, String where) {
         char c = peek();
         if (c != ',' && c != end) {

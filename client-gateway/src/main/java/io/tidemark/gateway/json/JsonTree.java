@@ -16,23 +16,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A parsed body as plain values: a {@code Map} in the body's order, a {@code List}, a {@code String}, a
- * {@code Boolean}, a {@link JsonNumber}, or {@link #NULL}. The whole body is parsed before a field is looked at, so that a
- * syntax error comes first. As in Go, what isn't Unicode in a string becomes U+FFFD.
+ * Parses a body into plain values: a {@code Map} in the body's order, a {@code List}, a {@code String}, a {@code
+ * Boolean}, a {@link JsonNumber}, or {@link #NULL}. The whole body is parsed before any field is examined, so that
+ * syntax errors are reported first. As in Go, invalid Unicode in a string becomes U+FFFD.
  */
 public final class JsonTree {
     public static final Object NULL = new Object();
 
-    /** JSON is UTF-8 here: Jackson would take a body that begins with zero bytes for UTF-16 or UTF-32. */
+    /**
+     * Always reads UTF-8. With charset detection, Jackson would treat a body that begins with zero bytes as UTF-16 or
+     * UTF-32.
+     */
     public static final JsonFactory FACTORY =
             JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
     private JsonTree() {}
 
-    /** A number as it was written. */
+    /** A number in its original text form. */
     record JsonNumber(String text) {}
 
-    /** Throws {@link JsonProblem} where the body isn't one JSON value. */
+    /** Throws {@link JsonProblem} unless the body is a single JSON value. */
     public static Object parse(Bytes body) {
         try (JsonParser parser = parserOf(body)) {
             if (parser.nextToken() == null) {
@@ -50,7 +53,10 @@ public final class JsonTree {
         }
     }
 
-    /** Jackson's parser of bytes refuses invalid UTF-8 and half a surrogate pair in a key, so such a body is decoded first. */
+    /**
+     * Jackson's byte parser refuses invalid UTF-8 and unpaired surrogates in keys, so a body that may have them is
+     * decoded first.
+     */
     private static JsonParser parserOf(Bytes body) throws IOException {
         if (isPlainAscii(body)) {
             return FACTORY.createParser(body.array(), body.offset(), body.size());
@@ -69,7 +75,10 @@ public final class JsonTree {
         return true;
     }
 
-    /** The text with U+FFFD for each unpaired surrogate, which has no UTF-8 form and wouldn't survive being stored. */
+    /**
+     * Replaces each unpaired surrogate with U+FFFD. Such a surrogate has no UTF-8 form and would change when it is
+     * stored.
+     */
     public static String wellFormed(String text) {
         char[] fixed = null;
         for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
@@ -81,7 +90,7 @@ public final class JsonTree {
         return fixed == null ? text : new String(fixed);
     }
 
-    /** The value as JSON text again, for messages. */
+    /** The value as JSON text, for error messages. */
     public static String textOf(Object value) {
         if (value instanceof String text) {
             return "\"" + text + "\"";

@@ -10,8 +10,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts every certificate that the authorities have signed, whatever name is in it: nodes are reached at addresses that they
- * tell each other. Pinned keys, the TLS version and the cipher suites are checked here too, because gRPC sets its own on an engine.
+ * The trust manager for links between nodes. Trusts every certificate signed by the configured authorities without
+ * verifying the host name, because nodes are dialled at addresses that they gossip. Also checks pinned keys, the TLS
+ * version and the cipher suite, because gRPC overrides those settings on the engine.
  */
 final class AuthorityTrustCheck extends X509ExtendedTrustManager {
     private final X509TrustManager authorities;

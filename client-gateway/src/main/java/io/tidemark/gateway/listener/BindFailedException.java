@@ -1,18 +1,18 @@
 package io.tidemark.gateway.listener;
 
-/** The server can't listen there: the address is taken, or isn't this machine's. */
+/** A listener can't be bound: the address is in use or doesn't belong to this machine. */
 public final class BindFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String address;
 
-    /** {@code cause} is what the system said. */
+    /** {@code cause} is the operating system's error. */
     public BindFailedException(ListenerConfig listener, Throwable cause) {
         super(cause);
         address = listener.host() + ":" + listener.port();
     }
 
-    /** The door's host:port. */
+    /** The listener's host:port. */
     public String address() {
         return address;
     }

@@ -6,11 +6,11 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Cuts a client's long WebSocket frames into fragments before they are decoded: a decoder holds each frame whole, and a frame may
- * be as long as its sender likes.
+ * Splits a client's long WebSocket frames into fragments before decoding, because the decoder buffers each frame whole
+ * and a sender can make a frame arbitrarily long.
  */
 final class FrameSplitter extends ByteToMessageDecoder {
-    /** A multiple of the mask's four bytes: each fragment begins with the first of them. */
+    /** A multiple of the four-byte mask length, so that each fragment can reuse the mask unchanged. */
     static final int MAX_BYTES = 16 << 10;
 
     private static final int FINAL = 0x80;
@@ -55,7 +55,7 @@ final class FrameSplitter extends ByteToMessageDecoder {
                 out.add(in.readRetainedSlice(header + (int) size));
             }
         } else if (size < 0 || !isMasked || (first & CONTROL) != 0) {
-            // The decoder says what is wrong with it.
+            // Pass the invalid frame through, so that the decoder reports the error.
             isInvalid = true;
         } else {
             in.skipBytes(header - 4);

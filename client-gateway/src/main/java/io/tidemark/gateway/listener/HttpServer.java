@@ -37,11 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small HTTP server that answers one request on each connection. No thread waits for a client, so slow ones hold up nobody.
+ * A small HTTP server that serves one request per connection. It is non-blocking, so slow clients don't delay others.
  * Any thread.
  */
 public final class HttpServer implements AutoCloseable {
-    /** Beyond them the oldest connection is closed. */
+    /** Beyond this number, the oldest connection is closed. */
     static final int MAX_CONNECTIONS = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -52,11 +52,13 @@ public final class HttpServer implements AutoCloseable {
     private static final long WRITE_SECONDS = 30;
 
     /**
-     * @param target the path and the query, as they were sent
-     * @param authorization that header's value; empty for none
+     * An HTTP request.
+     *
+     * @param target the path and query, as sent
+     * @param authorization the value of the Authorization header; empty for none
      */
     public record Request(String target, String authorization) {
-        /** Without the credentials. */
+        /** Omits the credentials. */
         @Override
         public String toString() {
             return target;
@@ -75,9 +77,9 @@ public final class HttpServer implements AutoCloseable {
     private final Set<Channel> connections = new LinkedHashSet<>();
 
     /**
-     * Binds the port; connections wait until {@link #start}.
+     * Binds the port. Connections aren't accepted until {@link #start}.
      *
-     * @param answers is called on the event loop, and must not wait
+     * @param answers the request handler; called on the event loop, and must not block
      */
     public HttpServer(
             InetSocketAddress address, @Nullable Tls tls, Function<Request, CompletableFuture<Response>> answers)
@@ -122,7 +124,7 @@ public final class HttpServer implements AutoCloseable {
         return tls != null;
     }
 
-    /** From here on new connections get these certificates. */
+    /** Uses these certificates for new connections. */
     public void encrypt(Tls renewed) {
         tls = renewed;
     }
@@ -138,7 +140,7 @@ public final class HttpServer implements AutoCloseable {
         Tls present = tls;
         if (present != null) {
             SslHandler encryption = present.newHandler(channel.alloc());
-            encryption.engine().setNeedClientAuth(false); // "verify" is for NATS clients.
+            encryption.engine().setNeedClientAuth(false); // "verify" applies only to NATS clients.
             channel.pipeline().addLast(encryption);
         }
         channel.pipeline().addLast(codec(), new HttpObjectAggregator(MAX_BODY_BYTES), new Exchange(channel));
@@ -205,7 +207,7 @@ public final class HttpServer implements AutoCloseable {
             channel.writeAndFlush(whole).addListener(ChannelFutureListener.CLOSE);
         }
 
-        /** A client that has sent its request may close its own direction. */
+        /** A client may half-close the connection after sending its request. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent && !hasRequest) {

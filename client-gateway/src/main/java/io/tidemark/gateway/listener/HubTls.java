@@ -11,7 +11,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/** TLS towards a server that this node links itself to. */
+/** Client-side TLS for a leaf node connection to a hub. */
 public final class HubTls {
     private final SslContext context;
 
@@ -22,8 +22,8 @@ public final class HubTls {
     /**
      * Reads the certificates. Throws {@link TlsException}.
      *
-     * @param authorities who may have signed the hub's certificate; null for those that Java trusts
-     * @param certificate what this node shows, with {@code key}; null for nothing
+     * @param authorities the CAs that may sign the hub's certificate; null for Java's default trust store
+     * @param certificate this node's client certificate, used with {@code key}; null for none
      */
     public static HubTls of(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
         try {
@@ -44,7 +44,7 @@ public final class HubTls {
         }
     }
 
-    /** From here on all that the channel sends is encrypted; the hub has to prove that it is the one of this name. */
+    /** Starts TLS on the channel, and verifies the hub's certificate against the host name. */
     public void encrypt(Channel channel, String host, int port) {
         SslHandler handler = context.newHandler(channel.alloc(), host, port);
         SSLParameters parameters = handler.engine().getSSLParameters();

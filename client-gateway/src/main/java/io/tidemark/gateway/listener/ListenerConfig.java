@@ -17,13 +17,14 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One listener: what a connection passes before its session, and what INFO says there. Replaced as a whole.
+ * The configuration of one listener: the handlers that a connection passes before its session, and the TLS fields of
+ * its INFO. Replaced as a whole.
  *
- * @param port -1 means any free one
- * @param tls null where it isn't spoken
- * @param allowPlain clients may do without TLS although it is there
- * @param webSocket null where clients speak plain NATS
- * @param isForLeafs other servers come in, as leaf nodes
+ * @param port -1 for any free port
+ * @param tls null if TLS is off
+ * @param allowPlain whether clients may connect without TLS although it is configured
+ * @param webSocket null if this isn't a WebSocket listener
+ * @param isForLeafs whether the listener accepts leaf nodes instead of clients
  */
 public record ListenerConfig(
         String host,
@@ -34,13 +35,13 @@ public record ListenerConfig(
         boolean isForLeafs) {
     private static final AttributeKey<Credentials> SHOWN = AttributeKey.valueOf(ListenerConfig.class, "shown");
 
-    /** For clients. */
+    /** A listener for clients. */
     public ListenerConfig(
             String host, int port, @Nullable Tls tls, boolean allowPlain, @Nullable WebSocketSettings webSocket) {
         this(host, port, tls, allowPlain, webSocket, false);
     }
 
-    /** Neither TLS nor WebSocket. */
+    /** A listener without TLS or WebSocket. */
     public static ListenerConfig plain(String host, int port) {
         return new ListenerConfig(host, port, null, false, null);
     }
@@ -51,12 +52,14 @@ public record ListenerConfig(
                 : webSocket == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
     }
 
-    /** Whether a client's certificate says who it is. */
+    /** Whether a client's certificate determines its user. */
     public boolean mapsToUser() {
         return tls != null && tls.settings().mapToUser();
     }
 
-    /** Puts the stages in. The last one lets the channel become active: then the session says INFO. */
+    /**
+     * Adds the TLS and WebSocket handlers. The last one fires {@code channelActive}, upon which the session sends INFO.
+     */
     public void addStages(ChannelPipeline pipeline) {
         if (webSocket != null) {
             if (tls != null) {
@@ -70,7 +73,7 @@ public record ListenerConfig(
     }
 
     private void addTls(ChannelPipeline pipeline, Tls present) {
-        Duration timeout = present.settings().patience();
+        Duration timeout = present.settings().handshakeFirstTimeout();
         if (timeout == null) {
             pipeline.addLast(
                     present.newHandler(pipeline.channel().alloc()), new PinnedCertificates(present), new TlsFirst());
@@ -81,14 +84,14 @@ public record ListenerConfig(
         }
     }
 
-    /** What INFO says of TLS here. */
+    /** The TLS fields of this listener's INFO. */
     public ServerInfo.Transport transport() {
         return tls == null
                 ? ServerInfo.Transport.PLAIN
                 : new ServerInfo.Transport(!allowPlain, tls.settings().verify(), allowPlain);
     }
 
-    /** How long a client has for its credentials, TLS included. */
+    /** The authentication timeout, including time for the TLS handshake. */
     public Duration timeToConnect(Duration ofOthers) {
         Duration own = webSocket == null ? null : webSocket.authTimeout();
         Duration configured = own == null ? ofOthers : own;
@@ -99,7 +102,7 @@ public record ListenerConfig(
         return handshake.compareTo(configured) > 0 ? handshake : configured;
     }
 
-    /** Ends the direction towards the client, and goes on reading. A WebSocket is closed as a whole. */
+    /** Shuts down the output and keeps reading. A WebSocket is closed completely. */
     public static void closeOutput(Channel channel) {
         if (channel instanceof DuplexChannel duplex && channel.pipeline().get(WebSocketFrames.class) == null) {
             duplex.shutdownOutput();
@@ -108,7 +111,10 @@ public record ListenerConfig(
         }
     }
 
-    /** Runs {@code refuse} where the key that the connection has shown, or is about to show, isn't pinned here. Any thread. */
+    /**
+     * Runs {@code refuse} if the peer's key isn't pinned for this listener. Waits for a handshake in progress. Any
+     * thread.
+     */
     public void checkPins(Channel channel, Runnable refuse) {
         SslHandler encrypted = channel.pipeline().get(SslHandler.class);
         Tls present = tls;
@@ -121,19 +127,22 @@ public record ListenerConfig(
         }
     }
 
-    /** What was shown before the session began, in cookies. */
+    /** Stores credentials received in cookies before the session began. */
     static void remember(Channel channel, Credentials shown) {
         channel.attr(SHOWN).set(shown);
     }
 
-    /** The IP address at the other end; empty where there is none. */
+    /** The remote IP address; empty if there is none. */
     public static String addressOf(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
     }
 
-    /** All that the connection's client shows. What CONNECT says goes before what cookies do. */
+    /**
+     * Builds the authentication request from the client's credentials and certificates. CONNECT takes precedence over
+     * cookies.
+     */
     public AuthRequest present(Channel channel, long connectionId, ConnectOptions options, String nonce) {
         Credentials given = options.credentials();
         Credentials shown = channel.attr(SHOWN).get();

@@ -5,23 +5,23 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which web pages may connect. */
+/** Checks the Origin header of a WebSocket handshake. */
 final class OriginRule {
     private final boolean sameOrigin;
     private final List<Place> allowed;
 
-    /** Throws {@link IllegalArgumentException} for an allowed origin that is none. */
+    /** Throws {@link IllegalArgumentException} if an allowed origin is malformed. */
     OriginRule(boolean sameOrigin, List<String> allowed) {
         this.sameOrigin = sameOrigin;
         this.allowed = allowed.stream().map(Place::of).toList();
     }
 
     /**
-     * True where the page may.
+     * True if the origin may connect.
      *
-     * @param origin empty for a client that is no browser
-     * @param host what the request says that it was sent to
-     * @param encrypted the request came over TLS
+     * @param origin empty for a client that isn't a browser
+     * @param host the request's Host header
+     * @param encrypted whether the request came over TLS
      */
     boolean permits(String origin, String host, boolean encrypted) {
         if (origin.isEmpty() || !sameOrigin && allowed.isEmpty()) {
@@ -39,7 +39,7 @@ final class OriginRule {
     }
 
     private record Place(String scheme, String host, int port) {
-        /** {@code URI} knows no host with an underscore, as containers have them. */
+        /** {@code URI} can't parse host names with an underscore, which containers often have. */
         private static final Pattern FORM =
                 Pattern.compile("([a-z][a-z0-9+.-]*)://(\\[[0-9a-f:.]+]|[\\w.-]+)(?::(\\d{1,5}))?(?:[/?#].*)?");
 

@@ -25,7 +25,10 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
-/** What a PEM file holds, in whatever form and order tools write it: the text around its blocks means nothing. */
+/**
+ * Reads certificates and keys from a PEM file, in any order and in the formats that common tools write. Text outside
+ * the blocks is ignored.
+ */
 final class PemFile {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -54,7 +57,7 @@ final class PemFile {
         }
     }
 
-    /** At least one. */
+    /** The file's certificates; at least one. */
     List<X509Certificate> certificates() {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
@@ -77,7 +80,7 @@ final class PemFile {
         }
     }
 
-    /** The private half of the key. */
+    /** The file's private key, decoded with the algorithm of the given public key. */
     PrivateKey keyOf(PublicKey key) {
         for (Block block : blocks) {
             if (block.type.endsWith("PRIVATE KEY")) {

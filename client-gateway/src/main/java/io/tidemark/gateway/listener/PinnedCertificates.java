@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Behind the TLS handler: closes if the client's key isn't one of those that are pinned, or its certificate has expired. */
+/**
+ * Closes the connection if the client's key isn't pinned or its certificate has expired. Placed after the TLS handler.
+ */
 final class PinnedCertificates extends ChannelInboundHandlerAdapter {
     private final Tls tls;
 
@@ -24,7 +26,7 @@ final class PinnedCertificates extends ChannelInboundHandlerAdapter {
                 refuse(context, "certificate not pinned");
                 return;
             }
-            // Java doesn't look at the dates when a session is resumed.
+            // Java doesn't check validity dates when it resumes a session.
             if (!shown.isEmpty() && shown.get(0).getNotAfter().toInstant().isBefore(Instant.now())) {
                 refuse(context, "certificate has expired");
                 return;

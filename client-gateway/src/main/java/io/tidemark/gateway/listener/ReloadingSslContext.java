@@ -17,7 +17,10 @@ import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS whose files are read again for the next connection once they have changed: certificates expire while nodes run. Any thread. */
+/**
+ * An SSL context that reloads changed certificate files for the next connection, because certificates expire while
+ * nodes run. Any thread.
+ */
 final class ReloadingSslContext extends SSLContextSpi {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
 

@@ -18,9 +18,9 @@ import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
-/** How event loops wait for sockets: by epoll, where there is one. */
+/** Selects the Netty transport: epoll if available, otherwise NIO. */
 public final class Sockets {
-    /** How long a loop runs queued tasks before it reads its sockets again. Netty's own choice is a second. */
+    /** How long a loop runs queued tasks before it reads its sockets again. Netty's default is one second. */
     private static final long TASKS_MILLIS = 5;
 
     private Sockets() {}

@@ -27,7 +27,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** {@link TlsSettings} with their files read: what new connections get. Immutable, any thread. */
+/** The TLS context for new connections, loaded from the files named in {@link TlsSettings}. Immutable; any thread. */
 public final class Tls {
     private static final Executor HANDSHAKES = AuthExecutor.threads("handshakes");
 
@@ -59,8 +59,8 @@ public final class Tls {
     }
 
     /**
-     * For connections between nodes, in both directions. Each side has to show a certificate that the configured authorities have
-     * signed. Throws {@link TlsException}.
+     * The context for connections between nodes, in both directions. Each side must present a certificate signed by the
+     * configured authorities. Throws {@link TlsException}.
      */
     public static SSLContext betweenNodes(TlsSettings settings) {
         return ReloadingSslContext.of(settings, () -> readBetweenNodes(settings));
@@ -96,7 +96,7 @@ public final class Tls {
         }
     }
 
-    /** The cipher suites to offer: the named ones, which are of TLS 1.2, and all of TLS 1.3. */
+    /** The cipher suites to offer: the configured TLS 1.2 suites and all TLS 1.3 suites. */
     private static List<String> suites(List<String> named) throws GeneralSecurityException {
         List<String> known =
                 List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
@@ -120,7 +120,7 @@ public final class Tls {
         return settings;
     }
 
-    /** For servers that aren't Netty's. */
+    /** The JDK context, for servers that don't use Netty. */
     public SSLContext context() {
         return ((JdkSslContext) context).context();
     }
@@ -135,7 +135,7 @@ public final class Tls {
         return handler;
     }
 
-    /** True where a client with this certificate may come in. */
+    /** True if no keys are pinned or the certificate's key is pinned. */
     boolean accepts(List<X509Certificate> certificates) {
         return accepts(settings, certificates);
     }
@@ -158,7 +158,7 @@ public final class Tls {
         }
     }
 
-    /** What the connection's client has shown and TLS has verified, its own first; empty for none. */
+    /** The peer's verified certificate chain, its own certificate first; empty for none. */
     public static List<X509Certificate> certificates(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null) {

@@ -7,7 +7,10 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 
-/** The usual way: INFO goes out in the clear, and everything after it in TLS. Makes way for TLS at the first flush. */
+/**
+ * The standard NATS TLS upgrade: INFO is sent in plaintext and everything after it over TLS. Replaces itself with the
+ * TLS handler at the first flush.
+ */
 final class TlsAfterInfo extends ChannelDuplexHandler {
     private final Tls tls;
     private final boolean allowPlain;

@@ -4,11 +4,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 
-/** Behind the TLS handler: keeps the session waiting until the handshake is done. */
+/** Delays the session until the TLS handshake has completed. Placed after the TLS handler. */
 final class TlsFirst extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        // Not yet: the session begins with INFO, which has to be encrypted.
+        // Not propagated yet: the session begins with INFO, which must be encrypted.
     }
 
     @Override

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Waits a moment for a client that begins with the handshake; who is silent gets INFO first, as usual. */
+/**
+ * Waits briefly for a client that starts with the TLS handshake. If the client sends nothing, falls back to sending
+ * INFO first.
+ */
 final class TlsFirstOrInfo extends ChannelInboundHandlerAdapter {
     private final Tls tls;
     private final boolean allowPlain;

@@ -20,7 +20,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** The node's certificates: a client gets the one for the name that it asks for, or else the first. */
+/**
+ * The key manager for the node's certificates. A client gets the certificate that matches its SNI name, or else the
+ * first.
+ */
 final class TlsIdentities extends X509ExtendedKeyManager {
     private static final int DNS_NAME = 2;
 
@@ -45,7 +48,7 @@ final class TlsIdentities extends X509ExtendedKeyManager {
         }
     }
 
-    /** Whether the certificate verifies what the key signs. */
+    /** Whether the certificate verifies a signature made with the key. */
     private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -81,7 +84,7 @@ final class TlsIdentities extends X509ExtendedKeyManager {
         return names;
     }
 
-    /** Null where the key isn't of that type: then the next type is asked for. */
+    /** Null if the chosen key isn't of this type; the JDK then asks for the next type. */
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
@@ -129,7 +132,7 @@ final class TlsIdentities extends X509ExtendedKeyManager {
         return alias == null ? null : new String[] {alias};
     }
 
-    /** To another node, this one shows its first certificate. */
+    /** When dialling another node, this node presents its first certificate. */
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {

@@ -7,17 +7,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a listener speaks TLS.
+ * The TLS settings of a listener.
  *
- * @param identities the node's certificates; a client gets the one for the name it asks for, or else the first
- * @param authorities who signs clients' certificates; null for those that Java trusts
- * @param verify clients must have a certificate
- * @param mapToUser clients are who their certificate names
- * @param pinned SHA-256 of the public keys that clients may have, in hex; empty for any
- * @param timeout for the handshake
- * @param patience how long to wait for a client that begins with the handshake before INFO is sent: zero for not at all, null
- *     for as long as it takes
- * @param cipherSuites in order of preference; empty for those of Java
+ * @param identities the node's certificates; a client gets the one that matches its SNI name, or else the first
+ * @param authorities the CAs that sign client certificates; null for Java's default trust store
+ * @param verify whether clients must present a certificate
+ * @param mapToUser whether a client's certificate determines its user
+ * @param pinned the SHA-256 hashes of the allowed client public keys, in hex; empty to allow any
+ * @param timeout the handshake timeout
+ * @param handshakeFirstTimeout how long to wait for a client to start the handshake before sending INFO: zero sends INFO at once,
+ *     null always requires the handshake first
+ * @param cipherSuites in order of preference; empty for Java's defaults
  */
 public record TlsSettings(
         List<Identity> identities,
@@ -26,7 +26,7 @@ public record TlsSettings(
         boolean mapToUser,
         Set<String> pinned,
         Duration timeout,
-        @Nullable Duration patience,
+        @Nullable Duration handshakeFirstTimeout,
         List<String> cipherSuites,
         Version minVersion) {
     public TlsSettings {
@@ -38,7 +38,7 @@ public record TlsSettings(
     /** A certificate with its chain, and its key: PEM files, which may be the same. */
     public record Identity(Path certificate, Path key) {}
 
-    /** The versions that are spoken. */
+    /** The supported TLS versions. */
     public enum Version {
         TLS_1_2,
         TLS_1_3

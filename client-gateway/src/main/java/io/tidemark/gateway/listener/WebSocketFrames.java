@@ -17,14 +17,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Between frames and the bytes that the session knows: where a frame begins and ends means nothing. */
+/** Converts between WebSocket frames and the session's byte stream. Frame boundaries have no meaning. */
 final class WebSocketFrames extends ChannelDuplexHandler {
-    /** How long the closing frame may wait for a client that reads nothing. */
+    /** How long to wait for the close frame to be written to a client that isn't reading. */
     private static final long CLOSE_MILLIS = 1000;
 
     private boolean closeSent;
 
-    /** The last ping's content, while the client reads nothing: one pong answers all before it. */
+    /** The content of the latest ping while the channel isn't writable. One pong answers all earlier pings. */
     private byte @Nullable [] unanswered;
 
     @Override

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a listener speaks WebSocket.
+ * The WebSocket settings of a listener.
  *
- * @param sameOrigin pages of other hosts are refused
- * @param allowedOrigins pages that may connect, as {@code scheme://host[:port]}; empty for all
- * @param cookies where a page's credentials may be
- * @param headers that the answer to the handshake carries
- * @param authTimeout time to give credentials; null where it is the same as for others
+ * @param sameOrigin whether pages from other hosts are refused
+ * @param allowedOrigins the origins that may connect, as {@code scheme://host[:port]}; empty for all
+ * @param cookies the cookies that may carry credentials
+ * @param headers extra headers for the handshake response
+ * @param authTimeout the authentication timeout; null to use that of other clients
  */
 public record WebSocketSettings(
         boolean compression,

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP request that a WebSocket begins with. The session begins once it is answered. */
+/** Handles the HTTP upgrade request of a WebSocket connection. The session begins after the response. */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketUpgrade.class);
     private static final String VERSION = "13";
@@ -45,7 +45,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
 
     private static final int MAX_BODY_BYTES = 16 << 10;
     private static final int COMPRESSION_LEVEL = 1;
-    /** Deflate makes at most 1032 bytes of one. */
+    /** Deflate expands one byte to at most 1032. */
     private static final int MAX_INFLATED = 1032 * FrameSplitter.MAX_BYTES;
 
     private final WebSocketSettings settings;
@@ -68,7 +68,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        // The session's turn comes with the answer.
+        // The event reaches the session only after the upgrade response.
         timeout = context.executor()
                 .schedule(() -> context.close(), settings.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -96,7 +96,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
         }
     }
 
-    /** Why these headers ask for no WebSocket of RFC 6455; empty where they do. */
+    /** The reason why these headers aren't a valid RFC 6455 upgrade request; empty if they are. */
     private static String fault(HttpHeaders headers) {
         String key = headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY, "");
         if (headers.get(HttpHeaderNames.HOST, "").isEmpty()) {

@@ -1,7 +1,8 @@
 /**
- * Where clients come in: a {@link io.tidemark.gateway.listener.ListenerConfig} is a listener with the stages that a connection passes before
- * its session begins, which is when the last stage says that the channel is active. TLS lives here. All of it runs on the
- * connection's event loop.
+ * Listeners and their transports: TLS, WebSocket and a small HTTP server. A {@link
+ * io.tidemark.gateway.listener.ListenerConfig} describes a listener and the Netty handlers that a connection passes
+ * first. The session begins when the last handler fires {@code channelActive}. The handlers run on the connection's
+ * event loop.
  */
 @NullMarked
 package io.tidemark.gateway.listener;

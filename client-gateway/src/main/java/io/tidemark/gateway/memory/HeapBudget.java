@@ -3,8 +3,9 @@ package io.tidemark.gateway.memory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One budget for all that clients make the node hold: what waits in their connections' outputs and in links to other nodes,
- * messages that have arrived in part or that streams haven't taken, subscriptions. Outputs may use whatever the others leave; where all together is too much, somebody has to make room.
+ * One budget for all heap that clients make the node use: output buffers, the queues of links to other nodes, partly
+ * received messages, messages in flight to streams, and subscriptions. Outputs may use whatever the other shares leave.
+ * If the total exceeds the budget, a callback must free memory.
  */
 public final class HeapBudget {
     private static final int PERCENT_OF_HEAP = 60;
@@ -32,12 +33,15 @@ public final class HeapBudget {
         this.links = new Share(maxBytes / 100 * PERCENT_FOR_LINKS);
     }
 
-    /** As this process' heap allows. */
+    /** A budget sized from this process's maximum heap. */
     public static HeapBudget ofThisProcess() {
         return new HeapBudget(Runtime.getRuntime().maxMemory() / 100 * PERCENT_OF_HEAP);
     }
 
-    /** {@code relief} is run, on any thread and often, while more is used than there is: it must not block. */
+    /**
+     * Sets the callback that frees memory. {@code relief} runs often and on any thread while the budget is exceeded,
+     * and must not block.
+     */
     public void whenExceeded(Runnable relief) {
         makeRoom = relief;
     }
@@ -46,12 +50,12 @@ public final class HeapBudget {
         return used.get() > maxBytes;
     }
 
-    /** What waits to be written to clients. */
+    /** Data waiting to be written to clients. */
     public Share outputs() {
         return outputs;
     }
 
-    /** Messages of which only a part has arrived. */
+    /** Partly received messages. */
     public Share inputs() {
         return inputs;
     }
@@ -61,7 +65,7 @@ public final class HeapBudget {
         return payloads;
     }
 
-    /** Messages on their way into streams. */
+    /** Messages in flight to streams. */
     public Share frames() {
         return frames;
     }
@@ -71,12 +75,12 @@ public final class HeapBudget {
         return subscriptions;
     }
 
-    /** What waits to be sent to other nodes. */
+    /** Data waiting to be sent to other nodes. */
     public Share links() {
         return links;
     }
 
-    /** What one use of the heap may take. */
+    /** The part of the budget for one use. */
     public final class Share {
         private final long max;
         private final AtomicLong held = new AtomicLong();
@@ -85,7 +89,7 @@ public final class HeapBudget {
             this.max = max;
         }
 
-        /** Counts more, or less where it is negative. */
+        /** Adds to the bytes held; a negative value releases them. */
         public void add(long bytes) {
             held.addAndGet(bytes);
             if (used.addAndGet(bytes) > maxBytes && bytes > 0) {
@@ -97,28 +101,28 @@ public final class HeapBudget {
             return held.get();
         }
 
-        /** True where no more should be taken. */
+        /** True if the share is used up. */
         public boolean isFull() {
             return held.get() >= max;
         }
 
-        /** True until a tenth more than the share is held: that reserve is for holders that have little. */
+        /** True until the share is exceeded by a tenth. That reserve is for holders that use little. */
         public boolean hasReserve() {
             return held.get() - max < max / 10;
         }
 
-        /** True where those that make no progress should hold little. */
+        /** True if half of the share is used, from which point holders that make no progress should be limited. */
         public boolean isHalfFull() {
             return held.get() >= max / 2;
         }
 
-        /** For one holder whose bytes change often. */
+        /** Creates a meter for one holder whose usage changes often. */
         public Meter meter() {
             return new Meter(this);
         }
     }
 
-    /** Tells a share what one holder has, in steps: small changes cost nothing. Guarded by its holder. */
+    /** Reports one holder's usage to a share in steps, so that small changes cost nothing. Guarded by its holder. */
     public static final class Meter {
         private static final long STEP_BYTES = 16 << 10;
 
@@ -129,7 +133,7 @@ public final class HeapBudget {
             this.share = share;
         }
 
-        /** The holder has so many bytes now. */
+        /** Sets the holder's current usage. */
         public void holds(long bytes) {
             long change = bytes - told;
             if (change >= STEP_BYTES || change <= -STEP_BYTES || bytes == 0 && change != 0) {

@@ -2,7 +2,7 @@ package io.tidemark.gateway.memory;
 
 import java.util.IdentityHashMap;
 
-/** Counts each array once, however many outputs wait to write a part of it. Any thread. */
+/** Charges each payload array to the budget once, however many outputs refer to it. Any thread. */
 public final class SharedArrays {
     private final HeapBudget.Share share;
     private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
@@ -11,7 +11,7 @@ public final class SharedArrays {
         this.share = share;
     }
 
-    /** The array counts until {@link #release} has been called as often. */
+    /** Adds a reference. The array is charged until every reference is dropped with {@link #release}. */
     public void hold(byte[] array) {
         if (count(array, 1) == 1) {
             share.add(array.length);

@@ -1,6 +1,6 @@
 /**
- * How much of the heap clients' business may hold: {@link io.tidemark.gateway.memory.HeapBudget}, one for the node, with a
- * share for each use. Any thread.
+ * Accounting of the heap used on behalf of clients. Each node has one {@link io.tidemark.gateway.memory.HeapBudget},
+ * with a share for each use; any thread may use it.
  */
 @NullMarked
 package io.tidemark.gateway.memory;

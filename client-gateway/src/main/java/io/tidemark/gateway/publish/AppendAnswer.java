@@ -3,8 +3,8 @@ package io.tidemark.gateway.publish;
 import io.tidemark.gateway.publish.StreamAppender.Appended;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.interest.StreamTarget;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** The publishers of one frame's messages, and what each is told. */
+/** Turns the outcome of one frame into a publish ack or an error for each of its messages. */
 final class AppendAnswer implements FrameAnswer {
     final FrameChains chains = new FrameChains();
 
@@ -20,7 +20,7 @@ final class AppendAnswer implements FrameAnswer {
     private final RouteCache account;
     private final PubAcks acks;
     private final AppendBatcher batcher;
-    /** One per message; empty where nobody asked. */
+    /** The reply subject of each message; empty if no ack is wanted. */
     private final List<String> replies = new ArrayList<>();
 
     private final List<MessageBlock> block = new ArrayList<>(1);
@@ -33,7 +33,7 @@ final class AppendAnswer implements FrameAnswer {
         this.batcher = batcher;
     }
 
-    /** {@code routedBefore} counts how often the message was. */
+    /** Registers the next message. {@code routedBefore} is the number of times it has been routed before. */
     void expect(String reply, int routedBefore) {
         attempt = Math.max(attempt, routedBefore);
         FrameChains.Chain chain = FastBatches.isOne(reply) ? acks.fastBatches().chain(stream, reply) : null;
@@ -59,23 +59,23 @@ final class AppendAnswer implements FrameAnswer {
     }
 
     private void appended(FrameOutcome.Appended appended) {
-        Iterator<Exceptional> exceptions = appended.exceptions().iterator();
-        Exceptional exception = exceptions.hasNext() ? exceptions.next() : null;
+        Iterator<MessageOutcome> exceptions = appended.exceptions().iterator();
+        MessageOutcome exception = exceptions.hasNext() ? exceptions.next() : null;
         long sequence = appended.firstSequence();
-        List<Exceptional> strays = new ArrayList<>();
+        List<MessageOutcome> strays = new ArrayList<>();
         for (int i = 0; i < replies.size(); i++) {
             if (exception == null || exception.index() != i) {
                 stored(replies.get(i), sequence++);
                 continue;
             }
             boolean breaksChain = exception.isRefusal() && chains.breakAt(i);
-            if (exception instanceof Exceptional.NotMine && breaksChain) {
+            if (exception instanceof MessageOutcome.NotMine && breaksChain) {
                 acks.rejected(account, replies.get(i), stream, JetStreamApiError.STREAM_NOT_FOUND.rejected());
-            } else if (exception instanceof Exceptional.NotMine) {
+            } else if (exception instanceof MessageOutcome.NotMine) {
                 strays.add(exception);
-            } else if (exception instanceof Exceptional.Counted counted) {
+            } else if (exception instanceof MessageOutcome.Counted counted) {
                 counted(replies.get(i), sequence++, counted.value());
-            } else if (exception instanceof Exceptional.Committed committed) {
+            } else if (exception instanceof MessageOutcome.Committed committed) {
                 committed(replies.get(i), committed);
                 sequence = committed.lastSequence() + 1;
             } else {
@@ -100,24 +100,24 @@ final class AppendAnswer implements FrameAnswer {
         }
     }
 
-    private void committed(String reply, Exceptional.Committed committed) {
+    private void committed(String reply, MessageOutcome.Committed committed) {
         if (!reply.isEmpty()) {
             acks.committed(
                     account, reply, stream.name(), committed.lastSequence(), committed.batchId(), committed.count());
         }
     }
 
-    private void exceptional(String reply, Exceptional exception) {
+    private void exceptional(String reply, MessageOutcome exception) {
         if (reply.isEmpty()) {
             return;
         }
-        if (exception instanceof Exceptional.Staged) {
+        if (exception instanceof MessageOutcome.Staged) {
             acks.staged(account, reply);
             return;
         }
-        if (exception instanceof Exceptional.Duplicate duplicate) {
+        if (exception instanceof MessageOutcome.Duplicate duplicate) {
             acks.duplicate(account, reply, stream, duplicate.sequence());
-        } else if (exception instanceof Exceptional.NotStored notStored) {
+        } else if (exception instanceof MessageOutcome.NotStored notStored) {
             acks.rejected(account, reply, stream, notStored.reason());
         }
     }
@@ -138,7 +138,7 @@ final class AppendAnswer implements FrameAnswer {
         }
     }
 
-    /** An unknown outcome gets no answer, and ends the batches that it is part of. */
+    /** Sends no ack for an unknown outcome, and abandons the batches that the messages belong to. */
     @Override
     public void unknown() {
         for (int i = 0; i < replies.size(); i++) {

@@ -21,15 +21,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Joins the messages that one event loop has for streams to frames. {@link #flush} sends what a burst of reads has brought;
- * while a stream has enough on its way, its frame goes on filling. Owned by the loop.
+ * Batches one event loop's messages for streams into frames. {@link #flush} sends the messages from a burst of reads;
+ * while a stream has enough frames in flight, its open frame keeps filling. Owned by the loop.
  */
 public final class AppendBatcher {
     private static final int MAX_ATTEMPTS = 3;
-    /** Headers included. What is larger can be published, but not stored: a Raft entry holds it whole. */
+    /**
+     * The limit including headers. Larger messages can be published but not stored, because a message must fit in one
+     * Raft entry.
+     */
     private static final int MAX_STORED_BYTES = 1 << 20;
 
-    /** Apply refuses larger ones, but reads them first. */
+    /** The state machine also rejects larger headers, but only after reading them. */
     private static final int MAX_HEADER_BYTES = 65_535;
 
     private static final int SWEEP_SIZE = 256;
@@ -47,10 +50,10 @@ public final class AppendBatcher {
     private int sweepAtSize = SWEEP_SIZE;
 
     /**
-     * A batcher for one event loop.
+     * Creates a batcher for one event loop.
      *
-     * @param gateway the gateway's incarnation
-     * @param memory what all loops' frames may take
+     * @param gateway the gateway's incarnation ID
+     * @param memory the budget for the frames of all loops
      */
     public AppendBatcher(
             long gateway,
@@ -70,10 +73,10 @@ public final class AppendBatcher {
     }
 
     /**
-     * Adds the message to the stream's frame; {@link #flush} must follow. The message's reply subject gets the answer, if
-     * there is one.
+     * Adds the message to the stream's frame; {@link #flush} must follow. The ack goes to the message's reply subject,
+     * if it has one.
      *
-     * @return false where the publisher should stop for a while: see {@link #whenRoom}
+     * @return false if the publisher should pause: see {@link #whenRoom}
      */
     public boolean append(StreamTarget stream, RouteCache account, Message message) {
         if (FastBatches.isOne(message.reply())
@@ -114,12 +117,14 @@ public final class AppendBatcher {
         }
     }
 
-    /** Calls {@code resume}, on the loop, when the stream has room again or refuses. */
+    /**
+     * Calls {@code resume} on the loop when the stream has room again, or is stalled and will reject messages instead.
+     */
     public void whenRoom(StreamTarget stream, Runnable resume) {
         appender(stream.number()).whenRoom(resume);
     }
 
-    /** Sends what was added. */
+    /** Sends the messages added so far. */
     public void flush() {
         if (!toFlush.isEmpty()) {
             List<StreamAppender> now = List.copyOf(toFlush);
@@ -128,14 +133,14 @@ public final class AppendBatcher {
         }
     }
 
-    /** Sends an operation to the stream, behind the messages that this loop has for it. On the loop. */
+    /** Sends an operation to the stream, after this loop's pending messages for it. On the loop. */
     public CompletableFuture<FrameOutcome> submit(int stream, FrameOperation operation) {
         CompletableFuture<FrameOutcome> future = new CompletableFuture<>();
         appender(stream).submit(operation, new OperationAnswer(future));
         return future;
     }
 
-    /** The stream said that the subject isn't its any more. */
+    /** Routes a message again after the stream reported that it no longer captures the subject. */
     void routeAgain(RouteCache account, Appended message) {
         if (message.attempt() < MAX_ATTEMPTS) {
             for (StreamTarget stream : router.streams(account, message.subject())) {

@@ -9,9 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches with flow control: publishers number their messages in the reply subject, and hear only now and then how far the
- * stream is and how many they may send until the next answer. Messages are stored one by one, as any others. A batch is its
- * connection's, so its state is its event loop's. Owned by the loop.
+ * Fast batch publishing with flow control. Publishers number their messages in the reply subject and receive only
+ * periodic acks, which report the progress and the number of messages until the next ack. Messages are stored
+ * individually, like any others. A batch belongs to one connection, so its state is owned by that connection's event
+ * loop.
  *
  * <p>The reply subject: {@code <inbox>.<batch id>.<flow>.<ok|fail>.<sequence>.<operation>.$FI}.
  */
@@ -36,18 +37,18 @@ final class FastBatches {
         START,
         APPEND,
         COMMIT,
-        /** The message isn't stored: the batch ends before it. */
+        /** Commits the batch without storing this message. */
         END,
         PING
     }
 
-    /** What a reply subject says. */
+    /** A parsed reply subject. */
     private record Step(String id, long flow, boolean failsOnGap, long sequence, Operation operation) {}
 
-    /** One publisher's. */
+    /** The state of one publisher's batch. */
     private static final class Batch {
         private final FrameChains.Chain chain = new FrameChains.Chain();
-        /** The number of the message whose refusal has ended the batch. */
+        /** The batch sequence of the message whose rejection failed the batch. */
         private long failedAt = Long.MAX_VALUE;
 
         private final long maxInterval;
@@ -57,7 +58,7 @@ final class FastBatches {
         private long inFlight;
         private long lastStored;
         private long usedAtNanos;
-        /** Where the last answer goes; null while the batch goes on. */
+        /** The subject for the final ack; null while the batch is open. */
         private @Nullable String endReply;
 
         private long count;
@@ -67,7 +68,7 @@ final class FastBatches {
             this.interval = interval;
         }
 
-        /** The batch ends before this message, whatever was sent behind it. */
+        /** Cuts the batch off before this message, regardless of later messages. */
         private void fail(String reply, long sequence) {
             failedAt = sequence;
             endReply = reply;
@@ -82,12 +83,12 @@ final class FastBatches {
         }
     }
 
-    /** Whether a reply subject is a batch's. */
+    /** Whether the reply subject belongs to a fast batch. */
     static boolean isOne(String reply) {
         return reply.endsWith(SUFFIX);
     }
 
-    /** Takes note of a message that was published. Returns false where it isn't to be stored. */
+    /** Registers a published message. Returns false if it must not be stored. */
     boolean take(StreamTarget stream, RouteCache account, String reply, long nowNanos) {
         Step step = parse(reply);
         if (!stream.allowsBatches()) {
@@ -158,14 +159,14 @@ final class FastBatches {
         return true;
     }
 
-    /** The chain of a message that was taken; null where its batch goes on after a refusal. */
+    /** The chain of a registered message; null if its batch continues after a rejection. */
     FrameChains.@Nullable Chain chain(StreamTarget stream, String reply) {
         Step step = parse(reply);
         Batch batch = step == null || !step.failsOnGap ? null : open.get(new Key(stream.number(), step.id));
         return batch == null ? null : batch.chain;
     }
 
-    /** Nobody knows whether the message was stored: its batch is unknown from here on. */
+    /** Forgets the batch, because it is unknown whether this message was stored. */
     void abandon(StreamTarget stream, String reply) {
         Step step = parse(reply);
         if (step != null) {
@@ -173,7 +174,9 @@ final class FastBatches {
         }
     }
 
-    /** The stream has answered a message: {@code sequence} is where it is, or {@code refusal} why it isn't there. */
+    /**
+     * Handles a message's outcome: {@code sequence} is its stream sequence, or {@code refusal} is why it wasn't stored.
+     */
     void answered(RouteCache account, String reply, StreamTarget stream, long sequence, @Nullable Rejected refusal) {
         Step step = parse(reply);
         Key key = new Key(stream.number(), step == null ? "" : step.id);
@@ -211,7 +214,7 @@ final class FastBatches {
         finish(stream.name(), account, key, batch);
     }
 
-    /** Says what was stored, once everything was answered. */
+    /** Sends the final ack once the batch is complete and no message is in flight. */
     private void finish(String stream, RouteCache account, Key key, Batch batch) {
         String reply = batch.endReply;
         if (reply != null && batch.inFlight == 0) {
@@ -220,7 +223,7 @@ final class FastBatches {
         }
     }
 
-    /** Null where the subject has another form. */
+    /** Null if the subject is malformed. */
     private static @Nullable Step parse(String reply) {
         String[] tokens = reply.split("\\.", -1);
         int last = tokens.length - 1;

@@ -2,13 +2,13 @@ package io.tidemark.gateway.publish;
 
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 
-/** Gets a frame's outcome, once. */
+/** Receives a frame's outcome, once. */
 interface FrameAnswer {
     void applied(FrameOutcome outcome);
 
-    /** Whether it was applied will never be known. */
+    /** It will never be known whether the frame was applied. */
     void unknown();
 
-    /** The stream isn't there any more. */
+    /** The stream no longer exists. */
     void streamGone();
 }

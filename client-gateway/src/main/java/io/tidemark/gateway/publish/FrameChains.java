@@ -8,14 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages of a frame belong to batches that end with their first refusal. Within a frame the stream sees to that;
- * the next frame with such messages waits for the answer, and then says which of its chains are broken. Owned by the loop.
+ * Tracks which messages of a frame belong to batches that fail at their first rejection. Within a frame, the stream
+ * enforces this. The next frame with such messages waits for the outcome, and then marks which of its chains are
+ * broken. Owned by the loop.
  */
 final class FrameChains {
-    /** By the messages' indexes, up to the last one that has a chain. */
+    /** Indexed by message, up to the last message that has a chain. */
     private final List<@Nullable Chain> chains = new ArrayList<>();
 
-    /** The messages of one batch, in whatever frames. */
+    /** The messages of one batch, across frames. */
     static final class Chain {
         private boolean isBroken;
     }
@@ -31,7 +32,9 @@ final class FrameChains {
         return chains.isEmpty();
     }
 
-    /** The message isn't stored, or nobody knows. Returns false where it has no chain. */
+    /**
+     * Breaks the chain of a message that wasn't stored or whose outcome is unknown. Returns false if it has no chain.
+     */
     boolean breakAt(int index) {
         Chain chain = at(index);
         if (chain != null) {
@@ -40,7 +43,7 @@ final class FrameChains {
         return chain != null;
     }
 
-    /** The append with its chains, as they are now. */
+    /** Returns the append, marked with the current state of its chains. */
     FrameOperation.Append mark(FrameOperation.Append append) {
         Map<Chain, Integer> numbers = new HashMap<>();
         List<Integer> marks = new ArrayList<>();

@@ -19,15 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one event loop's frames to one stream in order, each applied at most once, whatever happens to leaders.
+ * Sends one event loop's frames to one stream. Frames are applied in order and at most once, even across leader
+ * changes.
  *
- * <p>Frames are numbered when they are first sent, and sent again under the same number until they are answered. When
- * anything goes wrong, nothing new is sent until all asked have answered; then it begins again at the first unanswered
- * one. A frame past its deadline goes on as an empty one under its number: whichever is applied first decides. A proposer
- * that the stream has forgotten is given up with all that was sent under it, and so is one that gets no answer for long.
+ * <p>A frame is numbered when it is first sent, and resent under the same number until it is answered. After any
+ * failure, nothing new is sent until all outstanding requests have completed; sending then restarts at the first
+ * unanswered frame. A frame past its deadline is resent empty under its number, and whichever version is applied first
+ * decides the outcome. If the stream has forgotten the proposer, or doesn't respond for a long time, the proposer is
+ * abandoned with all frames sent under it.
  *
- * <p>Publishers get the outcomes in the order of the frames, although a new leader may answer a later frame first. Owned by
- * the event loop.
+ * <p>Publishers get the outcomes in frame order, although a new leader may answer a later frame first. Owned by the
+ * event loop.
  */
 final class FrameSender {
     static final int WINDOW = 64;
@@ -50,14 +52,17 @@ final class FrameSender {
 
     private ProposerId proposer;
     private long openUntilNanos;
-    /** The log's, as of the last refusal to open. */
+    /** The log's time, as of the last refusal to open a proposer. */
     private long logTimeNanos;
 
     private long nextNumber = 1;
-    /** Its first frame was answered: until then a second one would be answered as if the proposer was forgotten. */
+    /**
+     * True once the proposer's first frame was answered. Until then, a second frame could be rejected as from an
+     * unknown proposer.
+     */
     private boolean opened;
 
-    /** A frame was sent more than once under this proposer. */
+    /** True if a frame was sent more than once under this proposer. */
     private boolean wasResent;
 
     private int outstanding;
@@ -86,12 +91,12 @@ final class FrameSender {
         return sent.size() + waiting.size();
     }
 
-    /** The size of all frames that aren't answered. */
+    /** The total size of the unanswered frames. */
     long heldBytes() {
         return heldBytes;
     }
 
-    /** How long the stream has been silent with frames waiting; 0 where none wait. */
+    /** How long frames have been waiting without progress; 0 if none are waiting. */
     long silentNanos() {
         return hasNone() ? 0 : tasks.nanoTime() - progressAtNanos;
     }
@@ -144,7 +149,7 @@ final class FrameSender {
                         tasks.execute(() -> answered(frame, as, failure == null ? response : null)));
     }
 
-    /** {@code response} is null where there was none. */
+    /** {@code response} is null if the request failed. */
     private void answered(OutgoingFrame frame, ProposerId as, @Nullable StreamResponse response) {
         outstanding--;
         if (as.equals(proposer) && !frame.answered && frame.outcome == null) {
@@ -182,8 +187,8 @@ final class FrameSender {
     }
 
     /**
-     * If this node's clock is far behind the log's, a first frame comes too late to open its proposer. Unless it was sent
-     * twice, it was certainly not applied, and opens another one.
+     * If this node's clock lags far behind the log's, the first frame arrives too late to open its proposer. Unless it
+     * was sent twice, the frame was certainly not applied, so it is retried under a new proposer.
      */
     private void unknownProposer(OutgoingFrame frame, long timeNanos) {
         logTimeNanos = timeNanos;
@@ -196,7 +201,7 @@ final class FrameSender {
         ask(frame);
     }
 
-    /** The first one that is sent and not answered; there is one. */
+    /** The number of the first unanswered frame that was sent. One must exist. */
     private long firstNumber() {
         return sent.getFirst().number;
     }
@@ -259,7 +264,10 @@ final class FrameSender {
         return now - frame.sealedAtNanos > FRAME_DEADLINE_NANOS;
     }
 
-    /** What was sent has an unknown outcome and is never sent under another proposer; what wasn't goes under a new one. */
+    /**
+     * Abandons the proposer. Unanswered frames already sent get an unknown outcome and are never resent; waiting frames
+     * use a new proposer.
+     */
     private void giveUpSent() {
         for (OutgoingFrame frame : List.copyOf(sent)) {
             finish(frame, FrameAnswer::unknown);
@@ -280,7 +288,10 @@ final class FrameSender {
         onProgress.run();
     }
 
-    /** Where the log's time is ahead of this clock, it counts from there: nobody could open before this clock is there. */
+    /**
+     * If the log's time is ahead of this clock, the deadline counts from the log's time. Otherwise no proposer could
+     * open until this clock caught up.
+     */
     private void newProposer() {
         proposer = proposers.get();
         openUntilNanos = Math.max(tasks.wallNanos(), logTimeNanos) + OPEN_NANOS;

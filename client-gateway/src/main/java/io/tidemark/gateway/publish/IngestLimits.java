@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Refuses what is published to a stream (429) while too much is on its way there from this node. The frame goes on empty,
- * because its number must not be skipped. Any thread.
+ * Rejects publishes to a stream with status 429 while this node has too much in flight to it. The frame is still sent,
+ * but empty, because its number must not be skipped. Any thread.
  */
 public final class IngestLimits implements StreamClient {
     private final StreamClient streams;
@@ -35,7 +35,7 @@ public final class IngestLimits implements StreamClient {
         this.max = max;
     }
 
-    /** The client with these limits for each stream; one that isn't positive is none. */
+    /** Wraps the client with these per-stream limits. A limit of zero or less means unlimited. */
     public static StreamClient around(StreamClient streams, long maxMessages, long maxBytes) {
         Load max = new Load(maxMessages > 0 ? maxMessages : Long.MAX_VALUE, maxBytes > 0 ? maxBytes : Long.MAX_VALUE);
         return maxMessages > 0 || maxBytes > 0 ? new IngestLimits(streams, max) : streams;

@@ -1,15 +1,15 @@
 package io.tidemark.gateway.publish;
 
-/** An event loop, as far as batches need one. */
+/** The event loop operations that publish batching needs. */
 public interface LoopTasks {
     /** Runs the task on the loop, soon. Any thread. */
     void execute(Runnable task);
 
     void schedule(Runnable task, long delayNanos);
 
-    /** Monotonic. */
+    /** A monotonic clock. */
     long nanoTime();
 
-    /** Since the epoch. */
+    /** The wall clock, in nanoseconds since the epoch. */
     long wallNanos();
 }

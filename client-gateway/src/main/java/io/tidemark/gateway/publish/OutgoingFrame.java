@@ -31,7 +31,7 @@ final class OutgoingFrame {
         return answer instanceof AppendAnswer messages && !messages.chains.isEmpty();
     }
 
-    /** The frame is about to be sent for the first time. */
+    /** Assigns the frame's number and marks its chains, just before it is first sent. */
     void leavesAs(long newNumber) {
         number = newNumber;
         if (hasChains()) {

@@ -10,9 +10,9 @@ import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import java.nio.charset.StandardCharsets;
 
-/** Writes acknowledgements of publishes and sends them. One per event loop, owned by it. */
+/** Encodes and sends publish acknowledgements. Each event loop owns one instance. */
 public final class PubAcks {
-    /** The most digits of a sequence. */
+    /** The maximum number of digits in a sequence number. */
     private static final int MAX_DIGITS = 19;
 
     private static final Bytes OVERRUN = Bytes.utf8("NATS/1.0 429 Too Many Requests\r\n\r\n");
@@ -20,7 +20,7 @@ public final class PubAcks {
     private final SubjectRouter router;
     private final String domain;
     private final FastBatches fastBatches = new FastBatches(this);
-    /** The name of the last stream that stored something: a frame's acknowledgements differ in their sequence only. */
+    /** The stream whose ack prefix is cached: the acks of one frame differ only in their sequence. */
     private String storedIn = "";
 
     private Bytes storedHead = Bytes.EMPTY;
@@ -31,7 +31,7 @@ public final class PubAcks {
         this.domain = domain;
     }
 
-    /** The loop's batches with flow control. */
+    /** The loop's fast batches. */
     FastBatches fastBatches() {
         return fastBatches;
     }
@@ -77,12 +77,12 @@ public final class PubAcks {
                         .toBytes());
     }
 
-    /** A message of a batch that isn't complete: an empty answer. */
+    /** Sends the empty ack for a message of an uncommitted batch. */
     void staged(RouteCache account, String reply) {
         send(account, reply, Bytes.EMPTY);
     }
 
-    /** A batch was stored; the sequence is its last message's. */
+    /** Acknowledges a stored batch. {@code sequence} is that of its last message. */
     void committed(RouteCache account, String reply, String stream, long sequence, String batch, int count) {
         send(
                 account,
@@ -105,23 +105,23 @@ public final class PubAcks {
         }
     }
 
-    /** As {@link #rejected}, whatever the reply subject says. */
+    /** Like {@link #rejected}, but sends the error directly even for a fast batch's reply subject. */
     void refused(RouteCache account, String reply, String stream, Rejected reason) {
         Bytes headers = reason.error() == JetStreamApiError.TOO_MANY_REQUESTS ? OVERRUN : Bytes.EMPTY;
         router.send(account, new Message(reply, "", headers, error(stream, reason)));
     }
 
-    /** How far a batch's messages were stored, and after how many more the next such answer comes. */
+    /** Sends a flow control ack: the batch sequence stored so far, and the number of messages until the next ack. */
     void flow(RouteCache account, String reply, long batchSequence, long messages) {
         send(account, reply, json("ack", "seq", batchSequence, "msgs", messages));
     }
 
-    /** A batch's message isn't the next one. */
+    /** Reports a gap in a batch's sequence numbers. */
     void gap(RouteCache account, String reply, long expected, long batchSequence) {
         send(account, reply, json("gap", "last_seq", expected, "seq", batchSequence));
     }
 
-    /** A batch's message wasn't stored. */
+    /** Reports that a message of a batch wasn't stored. */
     void failed(RouteCache account, String reply, long batchSequence, Rejected reason) {
         String json = "{\"type\":\"err\",\"seq\":" + batchSequence + "," + error(reason) + "}";
         send(account, reply, Bytes.utf8(json));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One event loop's open frame for one stream, and the publishers that wait for room. Owned by the loop. */
 final class StreamAppender {
-    /** While so many are in flight, the open frame goes on filling. */
+    /** While this many frames are in flight, the open frame keeps filling. */
     private static final int EAGER_FRAMES = 4;
 
     private static final int FULL_FRAME_BYTES = 256 << 10;
@@ -22,7 +22,10 @@ final class StreamAppender {
     private static final long MAX_SILENT_BYTES = 512 << 10;
     private static final long PAUSE_BYTES = 4 << 20;
     private static final long RESUME_BYTES = 2 << 20;
-    /** A stream that was silent so long doesn't slow its publishers down: it refuses. */
+    /**
+     * A stream without progress for this long counts as stalled: its publishers are no longer paused, and excess
+     * messages are rejected.
+     */
     private static final long SILENT_NANOS = 2_000_000_000L;
 
     private final FrameSender sender;
@@ -42,10 +45,12 @@ final class StreamAppender {
         this.meter = memory.meter();
     }
 
-    /** A message for a stream; {@code attempt} counts how often it was routed before. */
+    /** A message for a stream; {@code attempt} is the number of times it has been routed before. */
     record Appended(String subject, String reply, Bytes headers, Bytes payload, int attempt) {}
 
-    /** False where there is no room for it: streams that make no progress leave what there is to the others. */
+    /**
+     * Whether a message of this size fits. Stalled streams get a lower limit, which leaves the memory to the others.
+     */
     boolean hasRoom(int bytes) {
         long max = 2 * MAX_HELD_BYTES;
         if (isSilent()) {
@@ -54,12 +59,12 @@ final class StreamAppender {
         return heldBytes() + bytes <= max && !memory.isFull();
     }
 
-    /** True where publishers should wait for {@link #whenRoom}. */
+    /** True if publishers should wait for {@link #whenRoom}. */
     boolean isFilling() {
         return heldBytes() > PAUSE_BYTES && !isSilent();
     }
 
-    /** Calls {@code resume} when it drains, or turns out not to. */
+    /** Calls {@code resume} when the backlog drains or the stream turns out to be stalled. */
     void whenRoom(Runnable resume) {
         paused.add(resume);
         watchSilence();
@@ -84,7 +89,7 @@ final class StreamAppender {
         return open == null && paused.isEmpty() && sender.isIdle();
     }
 
-    /** Whether there is a frame to add to: it leaves by a {@link #flush}, when it's full, or when there is progress. */
+    /** Whether a frame is open. It is sent on {@link #flush}, when it is full, or when an earlier frame is answered. */
     boolean isOpen() {
         return open != null;
     }
@@ -94,7 +99,7 @@ final class StreamAppender {
         answer = newAnswer;
     }
 
-    /** To the open frame. */
+    /** Adds the message to the open frame. */
     void add(Appended message) {
         MessageBlock.Builder builder = Objects.requireNonNull(open);
         builder.add(Bytes.utf8(message.subject), message.headers, message.payload);
@@ -105,14 +110,14 @@ final class StreamAppender {
         meter.holds(heldBytes());
     }
 
-    /** What was added since leaves now, unless enough is on its way. */
+    /** Sends the open frame, unless enough frames are in flight or it must wait for the outcome of its chains. */
     void flush() {
         if (answer != null && sender.inFlight() < EAGER_FRAMES && (answer.chains.isEmpty() || !sender.awaitsChains())) {
             seal();
         }
     }
 
-    /** Sends the operation behind what was added before. */
+    /** Sends the operation after the messages added so far. */
     void submit(FrameOperation operation, FrameAnswer waiting) {
         if (open != null) {
             seal();

@@ -1,7 +1,7 @@
 /**
- * Messages on their way into streams: {@link io.tidemark.gateway.publish.AppendBatcher}, one per event loop, joins them to
- * numbered frames, keeps those until they are answered, and {@link io.tidemark.gateway.publish.PubAcks} tells the
- * publishers. No sockets here.
+ * Publishing to streams. One {@link io.tidemark.gateway.publish.AppendBatcher} per event loop batches messages into
+ * numbered frames and keeps them until they are answered; {@link io.tidemark.gateway.publish.PubAcks} sends the acks to
+ * the publishers. This package does no socket I/O.
  */
 @NullMarked
 package io.tidemark.gateway.publish;

@@ -11,18 +11,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where other nodes may be reached: the addresses of the configuration, those of the cluster's members, and what other nodes
- * tell. Guarded by its owner.
+ * The route addresses of other nodes: configured seeds, cluster members, and addresses learned by gossip. Guarded by
+ * its owner.
  */
 final class AddressBook {
-    /** How often an address that doesn't answer is dialled again. */
+    /** The redial interval for an address that doesn't respond. */
     static final long REDIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long an address that only other nodes have told of is kept without an answer. */
+    /** How long an address known only by gossip is kept without a link. */
     static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private List<String> seeds;
-    private final Map<String, Heard> heard = new TreeMap<>();
+    private final Map<String, LearnedAddress> heard = new TreeMap<>();
     private Map<String, String> members = Map.of();
 
     private final Set<String> own = new HashSet<>();
@@ -30,22 +30,22 @@ final class AddressBook {
     private final Map<String, String> nodeAt = new HashMap<>();
     private final Map<String, Long> nextDialNanos = new HashMap<>();
 
-    private record Heard(String address, long atNanos) {}
+    private record LearnedAddress(String address, long atNanos) {}
 
-    /** @param seeds as configured; one of them may be this node's own */
+    /** @param seeds the configured addresses, which may include this node's own */
     AddressBook(Collection<String> seeds) {
         this.seeds = seeds.stream().distinct().toList();
     }
 
-    /** The configuration names these addresses now. */
+    /** Replaces the configured addresses. */
     void seeds(Collection<String> configured) {
         seeds = configured.stream().distinct().toList();
     }
 
-    /** A node was heard of; its latest address counts. */
+    /** Records a node's address learned by gossip, replacing any earlier one. */
     void heard(String node, String address, long nowNanos) {
         if (!address.isEmpty()) {
-            Heard before = heard.put(node, new Heard(address, nowNanos));
+            LearnedAddress before = heard.put(node, new LearnedAddress(address, nowNanos));
             nodeAt.put(address, node);
             if (before == null || !before.address.equals(address)) {
                 nextDialNanos.remove(address);
@@ -53,13 +53,13 @@ final class AddressBook {
         }
     }
 
-    /** The nodes that belong to the cluster for good, with their addresses. */
+    /** Sets the cluster's permanent members and their addresses. */
     void members(Map<String, String> addresses) {
         members = Map.copyOf(addresses);
         members.forEach((node, address) -> nodeAt.put(address, node));
     }
 
-    /** The address leads to this very node. */
+    /** Marks the address as this node's own. */
     void isOwn(String address) {
         own.add(address);
         tried.add(address);
@@ -70,23 +70,27 @@ final class AddressBook {
         tried.add(address);
     }
 
-    /** A link to the address has ended, or didn't come about. */
+    /** Records that a link to the address has closed or failed to connect. */
     void ended(String address, long nowNanos) {
         tried.add(address);
         nextDialNanos.put(address, nowNanos + REDIAL_NANOS);
     }
 
-    /** A node that was linked has gone: from now on its address is kept for a while. */
+    /** Records that the link to a node was lost, which restarts the expiry of its address. */
     void lost(String node, long nowNanos) {
-        heard.computeIfPresent(node, (name, one) -> new Heard(one.address, nowNanos));
+        heard.computeIfPresent(node, (name, one) -> new LearnedAddress(one.address, nowNanos));
     }
 
-    /** Waits no longer with an address whose node has just shown that it is there. */
+    /** Cancels the redial delay for an address whose node has just connected to this one. */
     void isThere(String address) {
         nextDialNanos.remove(address);
     }
 
-    /** @param linked names of the nodes that a link is up to, which need no other */
+    /**
+     * Returns the addresses to dial now.
+     *
+     * @param linked the names of the nodes that already have a link up
+     */
     List<String> due(Set<String> linked, long nowNanos) {
         heard.values()
                 .removeIf(one -> nowNanos - one.atNanos > FORGET_NANOS && !linked.contains(nodeAt.get(one.address)));
@@ -107,7 +111,7 @@ final class AddressBook {
         return due;
     }
 
-    /** Addresses that weren't found out about yet. */
+    /** The addresses for which no connection attempt has finished yet. */
     List<String> untried() {
         return all().stream()
                 .filter(address -> !tried.contains(address) && !own.contains(address))
@@ -115,7 +119,7 @@ final class AddressBook {
                 .toList();
     }
 
-    /** How many of the configured addresses lead to other nodes. */
+    /** The number of configured addresses that aren't known to be this node's own. */
     int seedsOfOthers() {
         return (int) seeds.stream().filter(seed -> !own.contains(seed)).count();
     }

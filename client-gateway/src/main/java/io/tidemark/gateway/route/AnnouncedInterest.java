@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * What the other nodes' clients listen to, by the link that told of it. Any thread: the router hears of it under this object's
- * lock, so that a lost link can't undo what its successor says.
+ * The interest of other nodes, by the inbound link that announced it. Any thread. The router is updated under this
+ * object's lock, so that the cleanup of a lost link can't undo announcements on the link that replaces it.
  */
 final class AnnouncedInterest {
-    /** More are forgotten aside: the thread of a lost link serves the links to the nodes that are left, too. */
+    /** Larger sets are removed on another thread, because the lost link's thread also serves the remaining links. */
     static final int FEW = 10_000;
 
     private final SubjectRouter router;
@@ -27,7 +27,7 @@ final class AnnouncedInterest {
         this.router = router;
     }
 
-    /** From here on the link's changes count. */
+    /** Starts to accept the link's interest changes. */
     synchronized void begin(InboundLink link) {
         byLink.computeIfAbsent(link, key -> new HashSet<>());
     }
@@ -48,7 +48,7 @@ final class AnnouncedInterest {
         router.remoteInterest(theirs.id().node(), kind, change.getCount());
     }
 
-    /** Forgets what the link told, but for what another link of the same node has told, too. */
+    /** Removes the link's interest, except for entries that another link from the same node has also announced. */
     synchronized void end(InboundLink link) {
         Set<LocalInterest> held = byLink.remove(link);
         Announcement theirs = link.theirs();
@@ -75,7 +75,7 @@ final class AnnouncedInterest {
         router.remoteInterest(node, kind, 0);
     }
 
-    /** How many kinds of subscriptions the link has told of. */
+    /** The number of distinct interest entries that the link has announced. */
     synchronized int count(InboundLink link) {
         return byLink.getOrDefault(link, Set.of()).size();
     }

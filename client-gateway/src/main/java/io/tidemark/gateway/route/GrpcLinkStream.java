@@ -25,7 +25,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A line that is a gRPC stream. All of it happens on the event loop of its connection, so that nothing is handed over. */
+/**
+ * A link stream on a bidirectional gRPC call. Everything runs on the connection's event loop, to avoid thread handoffs.
+ */
 abstract class GrpcLinkStream implements LinkStream {
     static final MethodDescriptor<Bytes, Bytes> LINK = MethodDescriptor.<Bytes, Bytes>newBuilder()
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -34,11 +36,11 @@ abstract class GrpcLinkStream implements LinkStream {
             .setResponseMarshaller(new Frames())
             .build();
 
-    /** How much may wait in a stream before it wants no more. */
+    /** The number of buffered bytes at which the stream stops being writable. */
     private static final int BUFFERED_BYTES = 1 << 20;
 
     private final EventLoop loop;
-    private @Nullable End end;
+    private @Nullable Handler end;
     private boolean isClosed;
 
     private GrpcLinkStream(EventLoop loop) {
@@ -69,11 +71,11 @@ abstract class GrpcLinkStream implements LinkStream {
         });
     }
 
-    final void begin(Function<LinkStream, End> using) {
+    final void begin(Function<LinkStream, Handler> using) {
         end = using.apply(this);
     }
 
-    /** False where nobody has used the line yet. */
+    /** False until a handler is attached to the stream. */
     final boolean hasBegun() {
         return end != null;
     }
@@ -118,12 +120,12 @@ abstract class GrpcLinkStream implements LinkStream {
         return remote.getAddress() instanceof Inet6Address ? "[" + host + "]" : host;
     }
 
-    /** The receiving end of another node's call. */
+    /** The server side of a call from another node. */
     static final class Accepted extends GrpcLinkStream {
         private final ServerCall<Bytes, Bytes> call;
 
         /** On the event loop. */
-        Accepted(ServerCall<Bytes, Bytes> call, EventLoop loop, Function<LinkStream, End> using) {
+        Accepted(ServerCall<Bytes, Bytes> call, EventLoop loop, Function<LinkStream, Handler> using) {
             super(loop);
             this.call = call;
             call.setOnReadyThreshold(BUFFERED_BYTES);
@@ -150,7 +152,10 @@ abstract class GrpcLinkStream implements LinkStream {
                     ended("the other node closed the connection");
                 }
 
-                /** Ends the line, also where {@link #onMessage} threw: gRPC has logged it and closed the call. */
+                /**
+                 * Closes the stream. Also reached if {@link #onMessage} threw: gRPC has then logged the exception and
+                 * closed the call.
+                 */
                 @Override
                 public void onComplete() {
                     ended("this node ended the call");
@@ -179,7 +184,7 @@ abstract class GrpcLinkStream implements LinkStream {
         }
     }
 
-    /** The calling end of a call to another node. */
+    /** The client side of a call to another node. */
     static final class Dialled extends GrpcLinkStream {
         private final ManagedChannel channel;
         private final ClientCall<Bytes, Bytes> call;
@@ -192,7 +197,7 @@ abstract class GrpcLinkStream implements LinkStream {
                     CallOptions.DEFAULT.withOnReadyThreshold(BUFFERED_BYTES).withStreamTracerFactory(new Arrivals()));
         }
 
-        /** gRPC itself tells of whole frames only. */
+        /** Reports partial frames as they arrive; gRPC's listener reports only complete ones. */
         private final class Arrivals extends ClientStreamTracer.Factory {
             @Override
             public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
@@ -205,7 +210,7 @@ abstract class GrpcLinkStream implements LinkStream {
             }
         }
 
-        void start(Function<LinkStream, End> using, Consumer<Throwable> failed) {
+        void start(Function<LinkStream, Handler> using, Consumer<Throwable> failed) {
             call.start(
                     new ClientCall.Listener<>() {
                         @Override
@@ -260,7 +265,7 @@ abstract class GrpcLinkStream implements LinkStream {
         }
     }
 
-    /** Gives frames to gRPC and takes them, copied once. */
+    /** Passes frames to and from gRPC with a single copy. */
     private static final class Frames implements MethodDescriptor.Marshaller<Bytes> {
         @Override
         public InputStream stream(Bytes frame) {
@@ -282,7 +287,7 @@ abstract class GrpcLinkStream implements LinkStream {
         }
     }
 
-    /** Copied by gRPC in one piece. */
+    /** A frame that gRPC can copy in one piece. */
     private static final class FrameStream extends ByteArrayInputStream implements Drainable, KnownLength {
         private FrameStream(Bytes frame) {
             super(frame.array(), frame.offset(), frame.size());

@@ -23,32 +23,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A line that another node dialled: hears what that one tells, answers its calls. Owned by the line's event loop. */
-final class InboundLink implements LinkStream.End, Wire.Reader {
+/**
+ * A link that another node dialled: receives that node's interest and messages, and answers its calls. Owned by the
+ * link stream's event loop.
+ */
+final class InboundLink implements LinkStream.Handler, Wire.Reader {
     private static final RouteItem PONG =
             RouteItem.newBuilder().setPong(Pong.getDefaultInstance()).build();
 
     private static final long TELL_SLOW_NANOS = 2_000_000;
 
-    /** What a link asks of and tells {@link Routes}. Called on the link's thread, in order. */
+    /** Callbacks to {@link Routes}. Called on the link's thread, in order. */
     interface Events {
-        /** Null where the node may stay; else why not. */
+        /** Returns the reason to refuse the node; null to accept it. */
         @Nullable
-        String judge(String clusterName, Announcement theirs);
+        String refusalReason(String clusterName, Announcement theirs);
 
         void hello(InboundLink link, Announcement theirs);
 
         void interest(InboundLink link, InterestChange change);
 
-        /** The node is linked to these. */
+        /** The remote node has links to these nodes. */
         void knownPeers(List<Acquaintance> nodes);
 
-        /** All that the node's clients listen to has been told. */
+        /** The remote node has sent all of its initial interest. */
         void interestComplete(InboundLink link);
 
         void message(RouteCache cache, Delivery delivery);
 
-        /** More messages to the subject may follow: what isn't taken comes by {@link #message}. */
+        /**
+         * Offers the messages that follow on the same subject as a run. Those not taken arrive through {@link
+         * #message}.
+         */
         void run(RouteCache cache, String to, MessageRun run);
 
         RouteCache cacheFor(String account);
@@ -81,7 +87,7 @@ final class InboundLink implements LinkStream.End, Wire.Reader {
         return theirs;
     }
 
-    /** Any thread; the numbers may be a little old. */
+    /** Any thread; the counts may be slightly stale. */
     RouteTraffic.Amount received() {
         return new RouteTraffic.Amount(messages, messageBytes);
     }
@@ -92,7 +98,7 @@ final class InboundLink implements LinkStream.End, Wire.Reader {
         }
     }
 
-    /** Ends the line, on any thread: what is still on its way on it isn't taken. */
+    /** Closes the link and discards data still in flight. Any thread. */
     void close() {
         if (ended.compareAndSet(false, true)) {
             line.close();
@@ -131,13 +137,13 @@ final class InboundLink implements LinkStream.End, Wire.Reader {
             case ACQUAINTANCES -> events.knownPeers(item.getAcquaintances().getNodesList());
             case PING -> send(PONG);
             default -> {
-                // Something that a newer node sends: it's told of our feature level and knows that we pass it over.
+                // An item from a newer node, which knows this node's feature level and expects it to be ignored.
             }
         }
     }
 
     @Override
-    public void message(Delivery delivery, MessageRunReader followers) {
+    public void message(Delivery delivery, MessageRunReader runReader) {
         if (theirs != null) {
             RouteCache cache = caches.get(delivery.account());
             if (cache == null) {
@@ -145,18 +151,20 @@ final class InboundLink implements LinkStream.End, Wire.Reader {
                 caches.put(delivery.account(), cache);
             }
             events.message(cache, delivery);
-            if (followers.mayFollow()) {
-                events.run(cache, delivery.to(), followers);
+            if (runReader.mayFollow()) {
+                events.run(cache, delivery.to(), runReader);
             }
-            messages += 1 + followers.takenMessages();
-            messageBytes += delivery.message().size() + followers.takenBytes();
+            messages += 1 + runReader.takenMessages();
+            messageBytes += delivery.message().size() + runReader.takenBytes();
             if (Backpressure.takeSlow()) {
                 tellSlow(delivery);
             }
         }
     }
 
-    /** The other node's publishers slow down for a subscriber here as they would for one there. */
+    /**
+     * Reports a slow local subscriber, so that the other node's publishers slow down as they would for one of its own.
+     */
     private void tellSlow(Delivery delivery) {
         long now = System.nanoTime();
         if (!delivery.to().equals(slowSubject) || now - slowToldNanos > TELL_SLOW_NANOS) {
@@ -172,7 +180,7 @@ final class InboundLink implements LinkStream.End, Wire.Reader {
 
     private void hello(Hello hello) {
         Announcement announced = Wire.announcement(hello, line.remoteHost());
-        String refusal = events.judge(hello.getClusterName(), announced);
+        String refusal = events.refusalReason(hello.getClusterName(), announced);
         if (refusal != null) {
             send(RouteItem.newBuilder()
                     .setRefusal(Refusal.newBuilder().setReason(refusal))

@@ -23,12 +23,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens links only between nodes that share the cluster's {@link ClusterSecret}. The proofs travel in the headers of calls, so
- * that a node reads nothing of another one before: a first call without content brings the accepting node's nonce and proof,
- * the link's own call the dialling node's.
+ * Mutual authentication of links by the cluster's {@link ClusterSecret}. The proofs are sent in call headers, so that a
+ * node reads no message from an unauthenticated peer. A first, empty call returns the accepting node's nonce and proof;
+ * the link's own call carries the dialling node's proof.
  *
- * <p>The accepting node keeps nothing in between: its nonce holds the time, and a code over that, the other's nonce and the
- * connection, under a key that was drawn at its start.
+ * <p>The accepting node keeps no state between the two calls. Its nonce contains a timestamp and a MAC over that
+ * timestamp, the peer's nonce and the connection's address, under a random key generated at startup.
  */
 final class LinkAuthentication implements ServerInterceptor {
     static final String REFUSED = "the nodes don't share cluster.name and cluster.authorization";
@@ -38,7 +38,7 @@ final class LinkAuthentication implements ServerInterceptor {
     private static final Metadata.Key<byte[]> PROOFS = key("tidemark-proofs");
     private static final Metadata.Key<byte[]> ANSWER = key("tidemark-answer");
 
-    /** Between the two calls. */
+    /** The maximum time between the two calls. */
     private static final long TIMEOUT_SECONDS = 5;
 
     static final MethodDescriptor<byte[], byte[]> GREET = MethodDescriptor.<byte[], byte[]>newBuilder()
@@ -115,18 +115,18 @@ final class LinkAuthentication implements ServerInterceptor {
 
     // ---- the dialling side
 
-    /** Thrown where the other node doesn't know the secret. */
-    static final class StrangerException extends RuntimeException {
+    /** Thrown if the other node doesn't know the secret. */
+    static final class WrongSecretException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        StrangerException() {
+        WrongSecretException() {
             super(REFUSED, null, false, false);
         }
     }
 
-    /** Why a link's call ended, where that was before the other node had answered it. */
+    /** The exception for a link call that closed before the other node had responded. */
     static RuntimeException failure(Status status) {
-        return REFUSED.equals(status.getDescription()) ? new StrangerException() : status.asRuntimeException();
+        return REFUSED.equals(status.getDescription()) ? new WrongSecretException() : status.asRuntimeException();
     }
 
     ClientInterceptor dialling() {
@@ -139,7 +139,7 @@ final class LinkAuthentication implements ServerInterceptor {
         };
     }
 
-    /** Asks the other node for its proof before the link's call leaves with this one's. */
+    /** Verifies the other node's proof, then adds this node's proof to the link's call. */
     private final class Proving extends CallCredentials {
         private final Channel channel;
 
@@ -198,7 +198,7 @@ final class LinkAuthentication implements ServerInterceptor {
         return Metadata.Key.of(name + Metadata.BINARY_HEADER_SUFFIX, Metadata.BINARY_BYTE_MARSHALLER);
     }
 
-    /** Greetings have no content. */
+    /** The marshaller of the {@code Greet} call, which has no messages. */
     private static final class Nothing implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {

@@ -1,15 +1,15 @@
 package io.tidemark.gateway.route;
 
 /**
- * How long nothing was heard of the node at the other end of a link. While a large frame is on its way, nothing can be: that
- * isn't silence, as long as a slow connection would take for it. Any thread.
+ * Measures how long a link has received nothing from the other node. No response can arrive while a large frame is
+ * being sent, so the time that a slow connection would need for that frame doesn't count as idle. Any thread.
  */
 final class LinkIdleTimer {
     private static final int LARGE_BYTES = 1 << 20;
-    /** The time that a byte takes on a connection with 8 Mbit/s. */
+    /** The transfer time of one byte at 8 Mbit/s. */
     private static final long NANOS_PER_BYTE = 1000;
 
-    /** What the system may still hold when all has left here: Linux takes up to 4 MB, gRPC one. */
+    /** How much may still be buffered after the send queue has drained: up to 4 MB in Linux and 1 MB in gRPC. */
     private static final int BUFFERED_BYTES = 5 << 20;
 
     private volatile long heardAtNanos;
@@ -21,7 +21,7 @@ final class LinkIdleTimer {
         busyUntilNanos = nowNanos;
     }
 
-    /** Something came. */
+    /** Records that data was received. */
     void heard(long nowNanos) {
         heardAtNanos = nowNanos;
         if (hasLeft) {
@@ -30,7 +30,9 @@ final class LinkIdleTimer {
         }
     }
 
-    /** All that waited has left. What the system holds of it is on its way until something is heard again. */
+    /**
+     * Records that the send queue has drained. Data in lower buffers counts as in flight until something is received.
+     */
     void drained(long nowNanos) {
         long latest = nowNanos + BUFFERED_BYTES * NANOS_PER_BYTE;
         if (busyUntilNanos - latest > 0) {
@@ -40,7 +42,7 @@ final class LinkIdleTimer {
         hasLeft = true;
     }
 
-    /** A frame leaves. */
+    /** Records that a frame is being sent. */
     void sends(int bytes, long nowNanos) {
         if (bytes > LARGE_BYTES) {
             busyUntilNanos = nowNanos + bytes * NANOS_PER_BYTE;

@@ -13,20 +13,22 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Dials who should be linked and isn't; pings who is; gives up who is silent. On a thread of its own. */
+/** Dials missing links, pings existing ones, and closes those that time out. Runs on a dedicated thread. */
 final class LinkMaintainer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
     private static final Duration TICK = Duration.ofMillis(250);
     private static final long PING_AFTER_NANOS = Duration.ofMillis(750).toNanos();
     private static final long DEAD_AFTER_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** A tick that comes so late says that this node has too little processor time: silence proves nothing then. */
+    /**
+     * A tick this late means that this node is short of CPU time, so an idle link doesn't prove that the peer is down.
+     */
     private static final long LATE_NANOS = Duration.ofMillis(1250).toNanos();
 
-    /** After this much silence no answer is expected on a link, and no call is sent over it. */
+    /** A link that has been idle this long is suspect: no response is expected, and no calls are sent over it. */
     private static final long SUSPECT_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Busy links are pinged, too: monitoring shows their round trip. */
+    /** Busy links are also pinged, because monitoring shows their round-trip time. */
     private static final int TICKS_PER_ROUND_TRIP = 8;
 
     private final LinkTable links;
@@ -37,7 +39,7 @@ final class LinkMaintainer implements AutoCloseable {
     private long tickedAtNanos = System.nanoTime();
     private long patientUntilNanos = tickedAtNanos;
 
-    /** {@code dialling} makes a link to an address, which isn't open yet. */
+    /** {@code dialling} creates an unopened link to an address. */
     LinkMaintainer(LinkTable links, Function<String, OutboundLink> dialling) {
         this.links = links;
         this.dialling = dialling;
@@ -47,17 +49,17 @@ final class LinkMaintainer implements AutoCloseable {
         ticker.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Without waiting for the next turn: somebody is there. */
+    /** Dials without waiting for the next tick, because a node has just been discovered. */
     void dialSoon() {
         ticker.execute(this::tick);
     }
 
-    /** Whether the node at the other end was heard of within the last seconds. */
+    /** Whether the link has received data recently enough not to be suspect. */
     static boolean isAlive(OutboundLink link) {
         return link.silentNanos(System.nanoTime()) <= SUSPECT_AFTER_NANOS;
     }
 
-    /** Never throws: a timer whose task fails once is silent for ever, and no link would be dialled again. */
+    /** Never throws: one failure would cancel the periodic task, and no link would be dialled again. */
     private void tick() {
         try {
             look();
@@ -76,10 +78,10 @@ final class LinkMaintainer implements AutoCloseable {
         boolean measures = ++ticks % TICKS_PER_ROUND_TRIP == 0;
         List<OutboundLink> silent = new ArrayList<>();
         for (OutboundLink link : links.dialled()) {
-            long silence = link.silentNanos(now);
-            if (silence > DEAD_AFTER_NANOS && !isPatient) {
+            long idleTimer = link.silentNanos(now);
+            if (idleTimer > DEAD_AFTER_NANOS && !isPatient) {
                 silent.add(link);
-            } else if (silence > PING_AFTER_NANOS || measures && link.theirs() != null) {
+            } else if (idleTimer > PING_AFTER_NANOS || measures && link.theirs() != null) {
                 link.ping();
             }
             reportDropped(link);
@@ -88,7 +90,10 @@ final class LinkMaintainer implements AutoCloseable {
         links.dial(now, dialling);
     }
 
-    /** What a node sent before it was cut off doesn't arrive when it is back: others have delivered it since. */
+    /**
+     * Closes the links in both directions. Messages that the node sent before it was cut off must not arrive when it
+     * returns, because other nodes have delivered them since.
+     */
     private void giveUp(OutboundLink link) {
         String cause = "silent for " + DEAD_AFTER_NANOS / 1_000_000 + " ms";
         Announcement theirs = link.theirs();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Says which nodes may link to this one. Any thread. */
+/** Decides which nodes may link to this one. Any thread. */
 final class LinkPolicy {
     private final String clusterName;
     private final LinkTable links;
@@ -18,14 +18,14 @@ final class LinkPolicy {
         this.links = links;
     }
 
-    /** Is asked, too, for a reason to refuse a node. */
-    void admission(Function<Announcement, Optional<String>> judge) {
-        admission = judge;
+    /** Sets an additional check, which may return a reason to refuse a node. */
+    void admission(Function<Announcement, Optional<String>> refusalReason) {
+        admission = refusalReason;
     }
 
-    /** Null where the node may stay; else why not. */
+    /** Returns the reason to refuse the node; null to accept it. */
     @Nullable
-    String judge(String theirClusterName, Announcement theirs) {
+    String refusalReason(String theirClusterName, Announcement theirs) {
         if (!theirClusterName.equals(clusterName)) {
             return "cluster name " + theirClusterName + " isn't " + clusterName;
         }
@@ -51,7 +51,7 @@ final class LinkPolicy {
                 + " store directory of its own, or stop the other first";
     }
 
-    /** False where the two belong to different clusters. */
+    /** False if the two nodes belong to different clusters. */
     static boolean mayBeOne(Announcement one, Announcement other) {
         return one.clusterId().isEmpty()
                 || other.clusterId().isEmpty()

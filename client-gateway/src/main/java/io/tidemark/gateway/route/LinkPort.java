@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Where lines come in and go out: gRPC on event loops of its own. */
+/** Accepts and dials link streams, using gRPC on dedicated event loops. */
 final class LinkPort implements AutoCloseable {
     private static final int WINDOW_BYTES = 8 << 20;
     private static final int MAX_LOOPS = 4;
 
-    /** How long a connection may take to become a line. */
+    /** How long a connection may stay open without establishing a link stream. */
     private static final int STRANGERS_SECONDS = 10;
 
     private final RouteConfig config;
@@ -39,8 +39,8 @@ final class LinkPort implements AutoCloseable {
         proofs = new LinkAuthentication(config.secret());
     }
 
-    /** Opens the listener; returns its port. Throws {@link IOException} where it can't. */
-    int listen(Function<LinkStream, LinkStream.End> accept) throws IOException {
+    /** Binds the listener and returns its port. Throws {@link IOException} if binding fails. */
+    int listen(Function<LinkStream, LinkStream.Handler> accept) throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                 new InetSocketAddress(config.listenHost(), Math.max(0, config.listenPort())));
         LinkTls.accepting(builder, config.tls());
@@ -65,7 +65,7 @@ final class LinkPort implements AutoCloseable {
         return opened.getPort();
     }
 
-    /** The event loop that reads the call's connection: with a direct executor, it also tells of the call. */
+    /** The event loop of the call's connection. With a direct executor, that is the current thread. */
     private EventLoop currentLoop(ServerCall<?, ?> call) {
         for (EventExecutor loop : loops) {
             if (loop.inEventLoop()) {
@@ -76,13 +76,14 @@ final class LinkPort implements AutoCloseable {
     }
 
     /**
-     * Opens a line to another node's listener. Of a name with several addresses, the first that answers counts.
+     * Opens a link stream to another node's listener. If the name has several addresses, the first that responds is
+     * used.
      *
-     * @param using hears of the line once both nodes have proved who they are
-     * @param failed hears why there is none
-     * @return the line to be: to close it gives the attempt up
+     * @param using receives the stream once both nodes have authenticated
+     * @param failed receives the cause if the attempt fails
+     * @return the pending stream; closing it cancels the attempt
      */
-    LinkStream dial(String address, Function<LinkStream, LinkStream.End> using, Consumer<Throwable> failed) {
+    LinkStream dial(String address, Function<LinkStream, LinkStream.Handler> using, Consumer<Throwable> failed) {
 
         EventLoop loop = loops.next();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(NodeNames.target(address));

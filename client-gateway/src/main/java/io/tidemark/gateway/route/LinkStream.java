@@ -2,33 +2,33 @@ package io.tidemark.gateway.route;
 
 import io.tidemark.storage.Bytes;
 
-/** One stream to or from another node, after both have proved that they belong together. Owned by its event loop. */
+/** A bidirectional stream of frames between two mutually authenticated nodes. Owned by its event loop. */
 interface LinkStream {
     /** Runs the task on the event loop. Any thread. */
     void execute(Runnable task);
 
-    /** False while the other side is too slow; then {@link End#writable} follows. Any thread. */
+    /** False while the other side is too slow; {@link Handler#writable} is called when that changes. Any thread. */
     boolean isWritable();
 
     /** Sends a whole frame. */
     void write(Bytes frame);
 
-    /** Ends the connection; what is still on its way on it may be lost. Any thread. */
+    /** Closes the connection; data in flight may be lost. Any thread. */
     void close();
 
-    /** The address that the other node is seen at, as it stands in front of a port. Any thread. */
+    /** The remote IP address in the form used in host:port, so IPv6 is in brackets. Any thread. */
     String remoteHost();
 
-    /** What a line tells its user. Called on its event loop, in order. */
-    interface End {
+    /** The handler of a stream's events. Called on the stream's event loop, in order. */
+    interface Handler {
         void frame(Bytes frame);
 
-        /** Some bytes of the next frame have come: all of it may take long. Only a line that was dialled says so. */
+        /** Part of the next frame has arrived; the rest may take a long time. Called only on dialled streams. */
         default void arriving() {}
 
         void writable();
 
-        /** Nothing else follows. */
+        /** The stream has closed. This is the last event. */
         void closed(String cause);
     }
 }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All links of this node, and what the nodes at their ends say of themselves. Any thread: guarded by this object's lock, but for
- * {@link #up}. Links are told through their queues, so that nothing blocks.
+ * All links of this node, and the announcements of the nodes that they connect to. Any thread: guarded by this object's
+ * lock, except for {@link #up}. Sending on a link only enqueues, so nothing blocks.
  */
 final class LinkTable {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
@@ -47,16 +47,18 @@ final class LinkTable {
     private final Map<String, OutboundLink> dialled = new HashMap<>();
 
     private final Map<String, OutboundLink> up = new TreeMap<>();
-    /** Links that come up once they have been told all interest; they hear of changes meanwhile. By node. */
+    /**
+     * Links that are being sent the initial interest, by node. They receive changes meanwhile, and come up afterwards.
+     */
     private final Map<String, OutboundLink> briefed = new HashMap<>();
 
     private final Map<String, Announcement> announced = new HashMap<>();
     private final Set<InboundLink> inbound = new HashSet<>();
 
-    /** Links whose nodes have told all their interest. */
+    /** Links whose nodes have sent all of their initial interest. */
     private final Set<InboundLink> informed = new HashSet<>();
 
-    /** Links to nodes without a store, which are told of the subjects that streams take here. */
+    /** Links to nodes without a store, which are sent the subjects that streams capture. */
     private final Set<OutboundLink> storeless = new HashSet<>();
 
     private final AtomicLong announcedChanges = new AtomicLong();
@@ -72,18 +74,18 @@ final class LinkTable {
         addresses = new AddressBook(config.seeds());
     }
 
-    /** The links that messages and calls may take, by node; one to each. Never blocks. */
+    /** The links that can carry messages and calls, one per node. Never blocks. */
     Map<String, OutboundLink> up() {
         return upView;
     }
 
-    // --- what this node says
+    // --- this node's announcements
 
     synchronized @Nullable Announcement mine() {
         return mine;
     }
 
-    /** Says hello anew on every link. */
+    /** Sends a new Hello on every link. */
     synchronized void announce(Announcement announcement) {
         mine = announcement.from(process, clientAddress);
         RouteItem hello = hello(mine);
@@ -111,7 +113,7 @@ final class LinkTable {
         announcedChanges.incrementAndGet();
     }
 
-    /** Read under the lock: what is announced last is how it is. */
+    /** Call under the lock, so that the last announcement always has the current count. */
     private RouteItem interest(LocalInterest kind) {
         return RouteItem.newBuilder()
                 .setInterest(InterestChange.newBuilder()
@@ -123,17 +125,17 @@ final class LinkTable {
                 .build();
     }
 
-    /** Rises with each change of this node's subscriptions that others are told of. Any thread. */
+    /** Increases with each announced change to this node's subscriptions. Any thread. */
     long announcedChanges() {
         return announcedChanges.get();
     }
 
-    /** Tells nodes without a store whether streams take the subject here now. */
+    /** Announces to nodes without a store whether streams currently capture the subject. */
     synchronized void streamsChanged(LocalInterest changed) {
         storeless.forEach(link -> link.send(interest(changed)));
     }
 
-    /** Each node tells the others whom it is linked to, so that one address is enough to find all. Under this lock. */
+    /** Gossips the linked nodes to every peer, so that one address is enough to discover all. Call under the lock. */
     private void tellKnownPeers() {
         Acquaintances.Builder nodes = Acquaintances.newBuilder();
         for (String name : up.keySet()) {
@@ -146,9 +148,9 @@ final class LinkTable {
         up.values().forEach(link -> link.send(item));
     }
 
-    // --- whom it knows
+    // --- known nodes
 
-    /** The nodes that belong to the cluster for good: they are dialled without being told of by anybody. */
+    /** Sets the cluster's permanent members, which are dialled even without gossip about them. */
     synchronized void members(Map<String, String> routeAddresses) {
         addresses.members(routeAddresses);
     }
@@ -182,7 +184,7 @@ final class LinkTable {
         return unheard.isEmpty() ? "" : "the interest of " + String.join(", ", unheard);
     }
 
-    /** The other nodes that a link is up to or coming about, one per name. */
+    /** The announcements of the other nodes whose links are up or coming up, one per name. */
     synchronized Collection<Announcement> present() {
         Map<String, Announcement> present = new TreeMap<>();
         for (OutboundLink link : dialled.values()) {
@@ -195,7 +197,7 @@ final class LinkTable {
         return present.values();
     }
 
-    /** host:port of the clients' listeners of the nodes that a link is up to. */
+    /** The client addresses (host:port) of the nodes whose links are up. */
     synchronized List<String> clientAddresses() {
         List<String> found = new ArrayList<>();
         for (String name : up.keySet()) {
@@ -207,7 +209,7 @@ final class LinkTable {
         return found;
     }
 
-    /** Whether a living process other than this one has the name; links are asked whether they live. */
+    /** Whether another live process already uses the announced name. {@code isAlive} tests a link's liveness. */
     synchronized boolean isNameTaken(Announcement theirs, Predicate<OutboundLink> isAlive) {
         if (theirs.process().equals(process)) {
             return false;
@@ -220,7 +222,7 @@ final class LinkTable {
 
     // --- links that this node dials
 
-    /** Dials who should be linked and isn't; does nothing before the first announcement. */
+    /** Dials the nodes that have no link. Does nothing before the first announcement. */
     void dial(long nowNanos, Function<String, OutboundLink> dialling) {
         List<OutboundLink> fresh = new ArrayList<>();
         Announcement announcement;
@@ -245,20 +247,20 @@ final class LinkTable {
         return List.copyOf(dialled.values());
     }
 
-    /** No other is dialled from now on. Returns those that are left to close. */
+    /** Stops dialling. Returns the links that the caller must close. */
     synchronized List<OutboundLink> close() {
         closed = true;
         return dialled();
     }
 
     /**
-     * The node at the other end has said who it is. Returns false where nobody needs this link: another one is up, or it has
-     * ended meanwhile.
+     * Handles the remote node's Hello. Returns false if the link isn't needed: another one is up, it leads to this node
+     * itself, or it has closed meanwhile.
      */
     boolean hello(OutboundLink link, Announcement theirs) {
         Standing standing = greet(link, theirs);
         if (standing == Standing.NEW) {
-            // The lock is taken for each alone: there may be millions, and whoever subscribes needs it.
+            // Take the lock per entry: there may be millions, and new subscriptions need the lock too.
             router.eachLocalInterest(kind -> tell(link, kind));
             comeUp(link, theirs);
         }
@@ -294,7 +296,7 @@ final class LinkTable {
         link.send(interest(kind));
     }
 
-    /** Nothing happens where the link has ended meanwhile. */
+    /** Marks the link as up, unless it has closed meanwhile. */
     private synchronized void comeUp(OutboundLink link, Announcement theirs) {
         String name = theirs.id().node();
         if (briefed.remove(name, link)) {
@@ -310,7 +312,7 @@ final class LinkTable {
         }
     }
 
-    /** Under this lock. */
+    /** Call under the lock. */
     private void note(Announcement theirs) {
         Announcement before = announced.put(theirs.id().node(), theirs);
         if (theirs.isOlderCopy()
@@ -322,7 +324,10 @@ final class LinkTable {
         }
     }
 
-    /** The link has ended. Returns the name of the node that can't be reached any more; null where another way is left. */
+    /**
+     * Removes a closed link. Returns the name of the node that is now unreachable; null if the link wasn't that node's
+     * active one.
+     */
     synchronized @Nullable String down(OutboundLink link) {
         addresses.ended(link.address(), System.nanoTime());
         dialled.remove(link.address(), link);
@@ -360,7 +365,7 @@ final class LinkTable {
         informed.remove(link);
     }
 
-    /** The links that this node dialled. */
+    /** The inbound links that the given node has dialled. */
     synchronized List<InboundLink> linksFrom(Announcement theirs) {
         return inbound.stream()
                 .filter(link -> link.theirs() != null

@@ -15,20 +15,20 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts links, where that is wanted. Both nodes show a certificate, which the configured authority has to have signed; names
- * in it don't matter, because nodes are reached at addresses that they tell each other.
+ * Sets up optional TLS for links. Both nodes present a certificate signed by the configured authority. Host names
+ * aren't verified, because nodes are dialled at addresses that they gossip.
  */
 final class LinkTls {
     private LinkTls() {}
 
-    /** @param tls null: in the clear */
+    /** @param tls null for plaintext */
     static void accepting(NettyServerBuilder builder, @Nullable SSLContext tls) {
         if (tls != null) {
             builder.sslContext(context(tls, false));
         }
     }
 
-    /** @param tls null: in the clear */
+    /** @param tls null for plaintext */
     static void dialling(NettyChannelBuilder builder, @Nullable SSLContext tls) {
         if (tls == null) {
             builder.usePlaintext();

@@ -6,20 +6,21 @@ import io.tidemark.stream.model.message.MessageRun;
 import java.util.Arrays;
 
 /**
- * The messages of a frame that follow one and go the same way: to the plain subscribers of its account's subject. The run ends
- * before whatever needs a closer look, which {@link Wire#read} then takes as usual. Owned by the link's thread.
+ * Reads a run of consecutive messages in a frame that all go to the plain subscribers of one account and subject. The
+ * run stops before any item that needs individual handling, which {@link Wire#read} then decodes as usual. Owned by the
+ * link's thread.
  */
 final class MessageRunReader implements MessageRun {
-    /** Larger messages aren't copied for their receivers. */
+    /** Larger messages stop the run, so that they aren't copied for their receivers. */
     private static final int MAX_BODY_BYTES = 8 << 10;
 
-    /** For plain subscribers, at the first hop; no queue groups; from no leaf. */
+    /** The encoded routing fields for plain subscribers at the first hop, with no queue groups and no leaf origin. */
     private static final byte[] PLAIN_WAY = {1, 0, 0};
 
     private final byte[] frame;
     private final int end;
 
-    /** The account and the subject that is matched, each behind its length. */
+    /** The encoded account and matched subject, each with its length prefix. */
     private Bytes address = Bytes.EMPTY;
 
     private Bytes to = Bytes.EMPTY;
@@ -28,7 +29,7 @@ final class MessageRunReader implements MessageRun {
     private int count;
     private long bytes;
 
-    /** Where the item is being read. */
+    /** The read position in the current item. */
     private int at;
 
     private Bytes subject = Bytes.EMPTY;
@@ -41,7 +42,10 @@ final class MessageRunReader implements MessageRun {
         end = frame.offset() + frame.size();
     }
 
-    /** Begins a run behind the message item with this body, which is a part of the frame and has been read without a fault. */
+    /**
+     * Starts a run after the message item with this body, which must be a slice of the frame and already decoded
+     * without error.
+     */
     void follow(Bytes body) {
         start = body.offset() + body.size();
         position = start;
@@ -103,7 +107,7 @@ final class MessageRunReader implements MessageRun {
         return isThere;
     }
 
-    /** Whether a length of one or two bytes comes next, and as many bytes behind it. */
+    /** Whether a length prefix of one or two bytes comes next, followed by that many bytes. */
     private boolean hasText(int limit) {
         if (at < limit && frame[at] >= 0) {
             return frame[at] < limit - at;
@@ -141,23 +145,23 @@ final class MessageRunReader implements MessageRun {
         return payload;
     }
 
-    /** False where no message can follow. */
+    /** False if the next item is missing or isn't a message. */
     boolean mayFollow() {
         return position < end && frame[position] == Wire.MESSAGE;
     }
 
-    /** How many messages were taken of this run. */
+    /** The number of messages taken from this run. */
     int takenMessages() {
         return count;
     }
 
-    /** Their headers and payloads. */
+    /** The header and payload bytes of the messages taken. */
     @Override
     public long takenBytes() {
         return bytes;
     }
 
-    /** What they fill of the frame. */
+    /** The frame bytes that the messages taken occupy. */
     int takenOfFrame() {
         return position - start;
     }

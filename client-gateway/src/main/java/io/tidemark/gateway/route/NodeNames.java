@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the addresses of a node for gRPC, once for each line. Its own resolver refuses names with an underscore, which Docker
- * gives to containers.
+ * A gRPC name resolver that resolves a node's address once per link stream. gRPC's own resolver rejects names with an
+ * underscore, which Docker gives to containers.
  */
 final class NodeNames extends NameResolverProvider {
     private static final String SCHEME = "tidemark-node";
@@ -31,7 +31,7 @@ final class NodeNames extends NameResolverProvider {
 
     private NodeNames() {}
 
-    /** What gRPC is to dial for host:port. */
+    /** The gRPC target for host:port. */
     static String target(String address) {
         return SCHEME + ":///" + URLEncoder.encode(address, StandardCharsets.UTF_8);
     }
@@ -97,7 +97,7 @@ final class NodeNames extends NameResolverProvider {
 
         @Override
         public void shutdown() {
-            // A look-up can't be cancelled, and holds nothing.
+            // A lookup can't be cancelled and holds no resources.
         }
     }
 }

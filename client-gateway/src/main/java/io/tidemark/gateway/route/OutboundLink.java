@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A line to another node's listener: says hello, then carries what this node tells that one. Any thread. */
+/** A link that this node dialled: sends Hello, then this node's interest, messages and calls. Any thread. */
 final class OutboundLink {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
     private static final RouteItem PING =
             RouteItem.newBuilder().setPing(Ping.getDefaultInstance()).build();
 
-    /** What a link tells {@link Routes}. Called on the link's thread. */
+    /** Callbacks to {@link Routes}. Called on the link's thread. */
     interface Events {
         void hello(OutboundLink link, Announcement theirs);
 
@@ -35,7 +35,7 @@ final class OutboundLink {
 
         void slow(String account, String subject);
 
-        /** {@code unsentBytes} were waiting to be sent. */
+        /** The link has closed with {@code unsentBytes} still queued. */
         void down(OutboundLink link, String cause, long unsentBytes);
     }
 
@@ -45,15 +45,15 @@ final class OutboundLink {
     private final Sender sender;
     private final Map<Long, CompletableFuture<Bytes>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
-    private final LinkIdleTimer silence;
+    private final LinkIdleTimer idleTimer;
     private volatile @Nullable LinkStream dialled;
 
-    /** Null before the other side has answered. */
+    /** Null until the other side has responded. */
     private volatile @Nullable LinkStream line;
 
     private final Instant start = Instant.now();
 
-    /** When the pings left that haven't been answered, oldest first. */
+    /** The send times of unanswered pings, oldest first. */
     private final Queue<Long> pingedAtNanos = new ConcurrentLinkedQueue<>();
 
     private volatile long rttNanos;
@@ -64,15 +64,15 @@ final class OutboundLink {
         this.address = address;
         this.port = port;
         this.events = events;
-        silence = new LinkIdleTimer(nowNanos);
+        idleTimer = new LinkIdleTimer(nowNanos);
         sender = new Sender(memory, this::onLine, this::isReady, this::write);
     }
 
-    /** Connects; what was sent before waits for it. The link may be down again before this returns. */
+    /** Connects. Items sent earlier stay queued until then. The link may be down again before this returns. */
     void open(RouteItem hello) {
         sender.send(Wire.item(hello));
-        LinkStream attempt = port.dial(address, Heard::new, failure -> {
-            if (failure instanceof LinkAuthentication.StrangerException) {
+        LinkStream attempt = port.dial(address, ResponseHandler::new, failure -> {
+            if (failure instanceof LinkAuthentication.WrongSecretException) {
                 events.refused(this, LinkAuthentication.REFUSED);
             }
             close(String.valueOf(failure.getMessage()));
@@ -98,7 +98,7 @@ final class OutboundLink {
     }
 
     private void write(Bytes frame) {
-        silence.sends(frame.size(), System.nanoTime());
+        idleTimer.sends(frame.size(), System.nanoTime());
         Objects.requireNonNull(line).write(frame);
     }
 
@@ -106,7 +106,7 @@ final class OutboundLink {
         return address;
     }
 
-    /** Null before the other side has said hello. */
+    /** Null until the other side has sent its Hello. */
     @Nullable
     Announcement theirs() {
         return theirs;
@@ -116,7 +116,7 @@ final class OutboundLink {
         sender.send(Wire.item(item));
     }
 
-    /** Returns false where it can't take it. */
+    /** Returns false if the link can't accept the message. */
     boolean send(Delivery delivery) {
         int bytes = delivery.message().size();
         if (bytes > Wire.MAX_BODY_BYTES) {
@@ -130,7 +130,7 @@ final class OutboundLink {
         return sender.hasRoomForConsumers();
     }
 
-    /** How many messages were dropped since the last call, because the other node is too slow. */
+    /** The number of messages dropped since the last call because the other node is too slow. */
     long takeDropped() {
         return sender.takeDropped();
     }
@@ -172,7 +172,7 @@ final class OutboundLink {
         return sender.sent();
     }
 
-    /** What this link has sent, beside what came from its node. */
+    /** This link's statistics, combined with the traffic received from the same node. */
     RouteTraffic traffic(RouteTraffic.Amount received, int subscriptions) {
         Duration idle = Duration.ofNanos(Math.max(0, silentNanos(System.nanoTime())));
         return new RouteTraffic(start, idle, rttNanos, sender.queuedBytes(), sender.sent(), received, subscriptions);
@@ -180,7 +180,7 @@ final class OutboundLink {
 
     /** See {@link LinkIdleTimer}. */
     long silentNanos(long nowNanos) {
-        return silence.nanos(nowNanos);
+        return idleTimer.nanos(nowNanos);
     }
 
     void close(String cause) {
@@ -207,21 +207,21 @@ final class OutboundLink {
         }
     }
 
-    /** Reads what the other node answers on the line. */
-    private final class Heard implements LinkStream.End, Wire.Reader {
+    /** Handles the other node's responses on the link stream. */
+    private final class ResponseHandler implements LinkStream.Handler, Wire.Reader {
         private final Wire.Texts texts = new Wire.Texts();
         private final LinkStream from;
 
-        Heard(LinkStream open) {
+        ResponseHandler(LinkStream open) {
             from = open;
             line = open;
-            silence.heard(System.nanoTime());
+            idleTimer.heard(System.nanoTime());
             open.execute(sender::resume);
         }
 
         @Override
         public void arriving() {
-            silence.heard(System.nanoTime());
+            idleTimer.heard(System.nanoTime());
         }
 
         @Override
@@ -243,7 +243,7 @@ final class OutboundLink {
                     events.slow(item.getSlow().getAccount(), item.getSlow().getSubject());
                 case PONG -> pong();
                 default -> {
-                    // Something that only a newer node knows.
+                    // An item from a newer node; ignore it.
                 }
             }
         }
@@ -263,7 +263,7 @@ final class OutboundLink {
 
         @Override
         public void writable() {
-            silence.drained(System.nanoTime());
+            idleTimer.drained(System.nanoTime());
             sender.resume();
         }
 

@@ -6,14 +6,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this node reaches others and is reached.
+ * The configuration of this node's links to other nodes.
  *
- * @param listenPort -1 takes a free one
- * @param seeds host:port of other nodes' listeners, as configured; one of them may be this node's own
- * @param secret what the nodes of the cluster prove to each other
- * @param tls encrypts the links, and checks certificates on both sides; null: in the clear
- * @param isHostGuessed whether the host in this node's addresses is only what it could find out by itself: others then put in
- *     its place the one that they see this node at
+ * @param listenPort -1 for any free port
+ * @param seeds the configured host:port of other nodes' listeners, which may include this node's own
+ * @param secret the shared secret with which the cluster's nodes authenticate each other
+ * @param tls encrypts the links and verifies certificates on both sides; null for plaintext
+ * @param isHostGuessed true if the host in this node's addresses was auto-detected; other nodes then replace it with
+ *     the address that they see
  */
 public record RouteConfig(
         String clusterName,

@@ -3,7 +3,7 @@ package io.tidemark.gateway.route;
 import io.tidemark.storage.Bytes;
 import java.util.concurrent.CompletableFuture;
 
-/** What a node answers to calls of other nodes. Called on a link's thread: must not block. */
+/** Handles calls from other nodes. Called on a link's thread; must not block. */
 public interface RouteService {
     CompletableFuture<Bytes> handle(Bytes request);
 
@@ -12,12 +12,12 @@ public interface RouteService {
         STREAM(1),
         META(2),
         RANGE(3),
-        /** Answered with nothing, once all that came before is known. */
-        HEARD(4),
-        /** How much the asked node's replicas of an account's streams hold. */
+        /** A barrier: returns an empty response once everything sent before it has been processed. */
+        BARRIER(4),
+        /** Queries the storage that the node's replicas of an account's streams use. */
         HELD(5),
-        /** Two nodes tell each other about themselves and their clients. */
-        BULLETIN(6);
+        /** Exchanges gossip about two nodes and their clients. */
+        GOSSIP(6);
 
         private final int code;
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What has gone between this node's and another node's subscribers since their link came up.
+ * The message traffic between this node and another since their link came up.
  *
- * @param rttNanos 0 where unknown
- * @param pendingBytes what waits to be sent
+ * @param rttNanos 0 if unknown
+ * @param pendingBytes the bytes queued for sending
  */
 public record RouteTraffic(
         Instant start,
@@ -27,9 +27,9 @@ public record RouteTraffic(
     }
 
     /**
-     * What all links have carried since the node's start.
+     * The traffic of all links since the node started.
      *
-     * @param refused messages that a link didn't take, because it was full or closing
+     * @param refused messages that a link rejected because it was full or closing
      */
     public record Totals(Amount sent, Amount received, long refused) {
         public static final Totals NONE = new Totals(Amount.NONE, Amount.NONE, 0);

@@ -40,11 +40,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's links to all others: dials every address that it is told of, by the configuration or by other nodes, until each
- * other node has one link from here. {@link LinkTable} knows the links, {@link LinkMaintainer} cares for them. Any thread.
+ * This node's links to all other nodes. Dials every address from the configuration or from gossip until there is one
+ * outbound link to each node. {@link LinkTable} tracks the links, and {@link LinkMaintainer} dials and pings them. Any
+ * thread.
  */
 public final class Routes implements Links, LeaderLink, SnapshotTransport, Neighbours, AutoCloseable {
-    /** What a message may have, headers included, to reach the clients of other nodes. */
+    /** The largest message, headers included, that can be sent to the clients of other nodes. */
     public static final int MAX_MESSAGE_BYTES = Wire.MAX_BODY_BYTES;
 
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
@@ -55,8 +56,8 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private final HeapBudget.Share memory;
     private final LinkPort port;
     private final LinkTable links;
-    private final LinkPolicy judge;
-    private final LinkMaintainer keeper;
+    private final LinkPolicy refusalReason;
+    private final LinkMaintainer maintainer;
     private final AnnouncedInterest announced;
     private final SlowSubjects slowSubjects = new SlowSubjects();
     private final Map<RouteService.Kind, RouteService> services = new EnumMap<>(RouteService.Kind.class);
@@ -67,66 +68,66 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private final LongAdder refusedMessages = new LongAdder();
     private volatile boolean closed;
 
-    /** {@code memory} is what may wait in all links together. */
+    /** {@code memory} is the budget for the send queues of all links together. */
     public Routes(RouteConfig config, PeerId self, SubjectRouter router, HeapBudget.Share memory) {
         this.memory = memory;
         this.router = router;
         port = new LinkPort(config);
         links = new LinkTable(config, self, router);
-        judge = new LinkPolicy(config.clusterName(), links);
-        keeper = new LinkMaintainer(links, this::dial);
+        refusalReason = new LinkPolicy(config.clusterName(), links);
+        maintainer = new LinkMaintainer(links, this::dial);
         announced = new AnnouncedInterest(
                 router, task -> DaemonThreads.named("route").newThread(task).start());
-        services.put(RouteService.Kind.HEARD, request -> CompletableFuture.completedFuture(Bytes.EMPTY));
+        services.put(RouteService.Kind.BARRIER, request -> CompletableFuture.completedFuture(Bytes.EMPTY));
     }
 
-    /** Asked about each node that wants a link, for a reason to refuse it. Before {@link #start()}. */
+    /** Sets a check that may return a reason to refuse a connecting node. Call before {@link #start()}. */
     public void admit(Function<Announcement, Optional<String>> admission) {
-        judge.admission(admission);
+        refusalReason.admission(admission);
     }
 
-    /** The nodes that belong to the cluster for good: they are dialled without being told of by anybody. */
+    /** Sets the cluster's permanent members, which are dialled even without gossip about them. */
     public void members(Map<String, String> routeAddresses) {
         links.members(routeAddresses);
     }
 
-    /** The configuration names these addresses now. Links that are up stay. */
+    /** Replaces the configured addresses. Existing links stay up. */
     public void seeds(List<String> addresses) {
         links.seeds(addresses);
     }
 
-    /** Sets what answers calls of this kind. Call it before {@link #start()}. */
+    /** Sets the handler for calls of this kind. Call before {@link #start()}. */
     public void serve(RouteService.Kind kind, RouteService service) {
         services.put(kind, service);
     }
 
-    /** Opens the listener; returns its port. Throws {@link IOException} where it can't. */
+    /** Binds the listener and returns its port. Throws {@link IOException} if binding fails. */
     public int listen() throws IOException {
         Inbound events = new Inbound();
         return port.listen(line -> allReceived.begin(new InboundLink(line, memory, events)));
     }
 
-    /** Begins to dial, once {@link #announce} has said who this node is. */
+    /** Starts link maintenance. Dialling begins once {@link #announce} has set this node's announcement. */
     public void start() {
-        keeper.start();
+        maintainer.start();
     }
 
     private OutboundLink dial(String address) {
         return allSent.begin(new OutboundLink(address, port, memory, System.nanoTime(), new Outbound()));
     }
 
-    /** Waits, for some seconds at most, until the other nodes have taken what was sent to them. */
+    /** Waits a few seconds at most for the other nodes to confirm all sent messages, then closes the links. */
     @Override
     public void close() {
         closed = true;
         int linked = links.up().size();
-        int drained = askAll(RouteService.Kind.HEARD, Bytes.EMPTY, DRAINED_WITHIN)
+        int drained = askAll(RouteService.Kind.BARRIER, Bytes.EMPTY, DRAINED_WITHIN)
                 .join()
                 .size();
         if (drained < linked) {
             LOG.warn("Routes close before the last messages are confirmed nodes={}", linked - drained);
         }
-        keeper.close();
+        maintainer.close();
         links.close().forEach(link -> link.close("closing"));
         port.close();
     }
@@ -168,7 +169,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     @Override
     public CompletableFuture<?> heardBy(String node) {
         OutboundLink link = links.up().get(node);
-        return link == null ? Links.super.heardBy(node) : link.call(RouteService.Kind.HEARD, Bytes.EMPTY);
+        return link == null ? Links.super.heardBy(node) : link.call(RouteService.Kind.BARRIER, Bytes.EMPTY);
     }
 
     @Override
@@ -181,7 +182,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         links.streamsChanged(changed);
     }
 
-    /** For a node without a store: the way to the JetStream API of the others. */
+    /** Creates the service through which a node without a store reaches the JetStream API of other nodes. */
     public InternalService storeRelay() {
         return new StoreRelay(new StoreRelay.Others() {
             @Override
@@ -200,7 +201,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
 
             @Override
             public CompletableFuture<Void> heard() {
-                return askAll(RouteService.Kind.HEARD, Bytes.EMPTY, HEARD_WITHIN)
+                return askAll(RouteService.Kind.BARRIER, Bytes.EMPTY, HEARD_WITHIN)
                         .thenAccept(answers -> {});
             }
 
@@ -231,14 +232,14 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
                 : link.call(kind, request);
     }
 
-    /** The link to exactly this node; null where none is up, or none that was heard of within the last seconds. */
+    /** The link to exactly this incarnation of the node; null if none is up or the link is suspect. */
     private @Nullable OutboundLink alive(PeerId node) {
         OutboundLink link = links.up().get(node.node());
         Announcement theirs = link == null ? null : link.theirs();
         return link != null && theirs != null && theirs.id().equals(node) && LinkMaintainer.isAlive(link) ? link : null;
     }
 
-    /** What all linked nodes answer that do so within the time. */
+    /** Calls all linked nodes and returns the responses that arrive within the timeout. */
     public CompletableFuture<List<Bytes>> askAll(RouteService.Kind kind, Bytes request, Duration within) {
         List<CompletableFuture<List<Bytes>>> answers = links.up().values().stream()
                 .map(link -> link.call(kind, request)
@@ -252,7 +253,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
                         .toList());
     }
 
-    /** The same links, seen by the meta group. */
+    /** These links as the meta group's transport. */
     public MetaLink metaLink() {
         return new MetaLink() {
             @Override
@@ -282,7 +283,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
 
     // --- neighbours
 
-    /** Names of the nodes that a link is up to. */
+    /** The names of the nodes whose links are up. */
     public Set<String> connected() {
         return links.up().keySet();
     }
@@ -292,7 +293,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         return neighbours().map(Announcement::id).toList();
     }
 
-    /** Empty where no link to the node is up. */
+    /** Empty if no link to the node is up. */
     public Optional<RouteTraffic> traffic(Announcement node) {
         List<InboundLink> inbound = links.linksFrom(node);
         RouteTraffic.Amount received =
@@ -314,7 +315,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         links.announce(announcement);
     }
 
-    /** This node lets clients in at that host:port: the other nodes tell theirs. */
+    /** Announces this node's client address (host:port), which the other nodes advertise to their clients. */
     public void clientsAt(String address) {
         links.clientsAt(address);
     }
@@ -339,26 +340,26 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         watchers.add(changed);
     }
 
-    /** host:port of the clients' listeners of the nodes that a link is up to. */
+    /** The client addresses (host:port) of the nodes whose links are up. */
     public List<String> clientAddresses() {
         return links.clientAddresses();
     }
 
-    /** Tells the watchers that the links have changed; none once this is closed. */
+    /** Notifies the watchers that the links have changed, unless this object is closed. */
     private void changed() {
         if (!closed) {
             watchers.forEach(Runnable::run);
         }
     }
 
-    /** Once, whatever the number of attempts. */
+    /** Logs each distinct error once, regardless of the number of attempts. */
     private void complain(String complaint) {
         if (complaints.add(complaint)) {
             LOG.error(complaint);
         }
     }
 
-    /** What the links that this node dialled tell. */
+    /** Handles the events of links that this node dialled. */
     private final class Outbound implements OutboundLink.Events {
         @Override
         public void hello(OutboundLink link, Announcement theirs) {
@@ -390,18 +391,18 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         }
     }
 
-    /** What the links that other nodes dialled tell. */
+    /** Handles the events of links that other nodes dialled. */
     private final class Inbound implements InboundLink.Events {
         @Override
-        public @Nullable String judge(String clusterName, Announcement theirs) {
-            return judge.judge(clusterName, theirs);
+        public @Nullable String refusalReason(String clusterName, Announcement theirs) {
+            return refusalReason.refusalReason(clusterName, theirs);
         }
 
         @Override
         public void hello(InboundLink link, Announcement theirs) {
             announced.begin(link);
             links.hello(link, theirs);
-            keeper.dialSoon();
+            maintainer.dialSoon();
             changed();
         }
 
@@ -413,7 +414,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         @Override
         public void knownPeers(List<Acquaintance> nodes) {
             links.knownPeers(nodes);
-            keeper.dialSoon();
+            maintainer.dialSoon();
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.memory.ChunkQueue;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.subject.Backpressure;
 import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.interest.Links.Delivery;
@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a link. Any thread writes what it sends into the open frame; the writer takes frames as fast as the other
- * side does. Publishers and consumers are asked to stop while much is waiting. A link that is full all the same drops messages
- * once the links' share of the memory is used up; {@link #dropped} counts them.
+ * The send queue of one direction of a link. Any thread appends to the open frame, and the writer sends frames as fast
+ * as the other side accepts them. A long queue applies backpressure to publishers and consumers. If the link is full
+ * anyway and the links' memory share is exhausted, messages are dropped; {@link #dropped} counts them.
  */
 final class Sender implements Backpressure.Room {
     private static final int FRAME_BYTES = 128 << 10;
@@ -26,10 +26,13 @@ final class Sender implements Backpressure.Room {
     private static final long HOLD_BYTES = 8L << 20;
     static final long RESUME_BYTES = 4L << 20;
 
-    /** What consumers may add each time that the link has room, whatever publishers add: neither starves the other. */
+    /**
+     * The bytes that consumers may add each time the link has room, regardless of publishers, so that neither starves
+     * the other.
+     */
     private static final long CONSUMERS_TURN_BYTES = 4L << 20;
 
-    /** How often the writer was asked to write, and hasn't yet. */
+    /** The number of write requests that the writer hasn't served yet. */
     private final AtomicInteger asked = new AtomicInteger();
 
     private final HeapBudget.Share memory;
@@ -39,7 +42,7 @@ final class Sender implements Backpressure.Room {
     private final Runnable resume = this::resume;
 
     // Guarded by this.
-    private final Pieces pieces = new Pieces(FRAME_BYTES);
+    private final ChunkQueue pieces = new ChunkQueue(FRAME_BYTES);
     private final List<Runnable> held = new ArrayList<>();
     private final Wire.Encoder texts = new Wire.Encoder();
 
@@ -55,7 +58,7 @@ final class Sender implements Backpressure.Room {
     /**
      * {@code writer} runs one task at a time.
      *
-     * @param ready false while the stream wants no more; {@link #resume} is called when it does
+     * @param ready false while the stream isn't writable; {@link #resume} must be called when it is again
      */
     Sender(HeapBudget.Share memory, Executor writer, BooleanSupplier ready, Consumer<Bytes> output) {
         this.memory = memory;
@@ -65,9 +68,9 @@ final class Sender implements Backpressure.Room {
         this.output = output;
     }
 
-    /** Sends a message for subscribers; false where it was dropped. */
+    /** Queues a message for subscribers. Returns false if it was dropped. */
     boolean send(Delivery delivery) {
-        int news;
+        int flushSignal;
         boolean isFull;
         synchronized (this) {
             if (closed) {
@@ -84,19 +87,19 @@ final class Sender implements Backpressure.Room {
             messages++;
             messageBytes += delivery.message().size();
             consumersBytes += delivery.isOfConsumer() ? out.size() - before : 0;
-            news = added(isFirst, out.size() - before);
+            flushSignal = added(isFirst, out.size() - before);
             isFull = queuedBytes > HOLD_BYTES;
         }
         if (isFull) {
             Backpressure.full(this);
         }
-        tell(news);
+        tell(flushSignal);
         return true;
     }
 
-    /** Sends anything else: it is never dropped while the link is up. */
+    /** Queues any other item. Such items are never dropped while the link is up. */
     void send(Consumer<BytesWriter> item) {
-        int news;
+        int flushSignal;
         synchronized (this) {
             if (closed) {
                 return;
@@ -105,15 +108,15 @@ final class Sender implements Backpressure.Room {
             BytesWriter out = pieces.open();
             int before = out.size();
             item.accept(out);
-            news = added(isFirst, out.size() - before);
+            flushSignal = added(isFirst, out.size() - before);
         }
-        tell(news);
+        tell(flushSignal);
     }
 
-    /** The writer hears of the first bytes of a frame, and of full ones. */
-    private void tell(int news) {
-        if (news > 0) {
-            Burst.wake(resume, news);
+    /** Wakes the writer for the first bytes of a frame and for each full frame. */
+    private void tell(int flushSignal) {
+        if (flushSignal > 0) {
+            Burst.wake(resume, flushSignal);
         }
     }
 
@@ -128,7 +131,7 @@ final class Sender implements Backpressure.Room {
         goOn.run();
     }
 
-    /** False where consumers have had their turn, until what waits has mostly left. */
+    /** False once consumers have used their allowance, until the queue has mostly drained. */
     synchronized boolean hasRoomForConsumers() {
         return queuedBytes <= RESUME_BYTES || consumersBytes < CONSUMERS_TURN_BYTES;
     }
@@ -141,14 +144,14 @@ final class Sender implements Backpressure.Room {
         return queuedBytes;
     }
 
-    /** How many messages were dropped since the last call. */
+    /** The number of messages dropped since the last call. */
     synchronized long takeDropped() {
         long count = dropped;
         dropped = 0;
         return count;
     }
 
-    /** Sends nothing more; returns how many bytes hadn't left. */
+    /** Stops sending and returns the number of unsent bytes. */
     long close() {
         long unsent;
         synchronized (this) {
@@ -168,7 +171,10 @@ final class Sender implements Backpressure.Room {
         }
     }
 
-    /** Ends with the frame that was open: whoever begins the next one asks again, when it has more than a message. */
+    /**
+     * Writes up to and including the open frame. The thread that starts the next frame wakes the writer again, by which
+     * time that frame may hold several messages.
+     */
     private void write() {
         int heard = asked.get();
         boolean hasMore = true;
@@ -200,7 +206,7 @@ final class Sender implements Backpressure.Room {
         released.forEach(Runnable::run);
     }
 
-    /** Returns how many bytes the writer should hear of, 0 where it has. */
+    /** Accounts for appended bytes. Returns the byte count to wake the writer with; 0 if it has been woken already. */
     private int added(boolean isFirst, int bytes) {
         queuedBytes += bytes;
         meter.holds(queuedBytes);

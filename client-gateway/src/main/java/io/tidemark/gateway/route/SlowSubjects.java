@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Subjects with a subscriber on another node that can hardly keep up: publishers slow down for it. Any thread. */
+/** Subjects with a slow subscriber on another node. Their publishers are slowed down. Any thread. */
 final class SlowSubjects {
-    /** How long publishers slow down after another node said so. */
+    /** How long publishers are slowed down after another node's report. */
     private static final long SLOW_NANOS = Duration.ofMillis(10).toNanos();
 
     private static final int MAX_SUBJECTS = 1024;
@@ -24,7 +24,7 @@ final class SlowSubjects {
         untilNanos.put(new Key(account, subject), System.nanoTime() + SLOW_NANOS);
     }
 
-    /** Slows the calling publisher down where that is due for what it sends. */
+    /** Applies backpressure to the calling publisher if the delivery's subject is marked slow. */
     void heed(Delivery delivery) {
         if (untilNanos.isEmpty()) {
             return;

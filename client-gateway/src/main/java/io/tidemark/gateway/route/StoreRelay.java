@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings requests to the JetStream API, and acks, from a node without a store to one that has one. A stream's leader may answer
- * from yet another node: so a request leaves once all nodes know what its client listens to. Any thread.
+ * Relays JetStream API requests and acks from a node without a store to a node with one. A stream's leader may respond
+ * from a third node, so a request is held until all nodes know its client's subscriptions. Any thread.
  */
 final class StoreRelay implements InternalService, Backpressure.Room {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRelay.class);
-    /** Beyond it clients are asked to stop, until half of it is left. */
+    /** Beyond this many queued bytes, clients are paused until the queue has drained to half. */
     private static final long HOLD_BYTES = 8L << 20;
-    /** Beyond it they hear that nobody responds. */
+    /** Beyond this many queued bytes, clients get a no responders status. */
     private static final long MAX_BYTES = 64L << 20;
-    /** What a request takes beside its text. */
+    /** The memory of a request in addition to its headers and payload. */
     private static final long REQUEST_BYTES = 200;
 
     private final Others routes;
@@ -35,18 +35,20 @@ final class StoreRelay implements InternalService, Backpressure.Room {
     private boolean isAsking;
     private boolean isRefusing;
 
-    /** The other nodes, as far as their clients' requests are concerned. */
+    /** The relay's view of the other nodes. */
     interface Others {
-        /** Names of those with a store, always in the same order. */
+        /** The names of the nodes with a store, always in the same order. */
         List<String> storeNodes();
 
-        /** Rises whenever they are told of this node's subscriptions. */
+        /** Increases with each announced change to this node's subscriptions. */
         long announcedChanges();
 
-        /** Completes when they know all that was announced before this call, or after a moment. */
+        /**
+         * Completes when the other nodes have received everything announced before this call, or after a short timeout.
+         */
         CompletableFuture<Void> heard();
 
-        /** False where the node can't take it. */
+        /** Returns false if the link to the node can't accept the delivery. */
         boolean send(String node, Delivery delivery);
     }
 
@@ -54,7 +56,7 @@ final class StoreRelay implements InternalService, Backpressure.Room {
         this.routes = routes;
     }
 
-    /** {@code changes} is how much had been announced when the request came. */
+    /** {@code changes} is the count of announced changes when the request arrived. */
     private record Waiting(Delivery request, long changes) {
         long bytes() {
             return REQUEST_BYTES + request.message().size();
@@ -143,7 +145,7 @@ final class StoreRelay implements InternalService, Backpressure.Room {
         });
     }
 
-    /** To the first that can be reached: so what one client sends stays in order. */
+    /** Always uses the first reachable node, so that one client's requests stay in order. */
     private boolean send(Delivery request) {
         for (String node : routes.storeNodes()) {
             if (routes.send(node, request)) {

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Adds up what links have carried in one direction, those that have ended included. Any thread. */
+/** Sums the traffic of links in one direction, closed links included. Any thread. */
 final class TrafficSum<L> {
     private final Function<L, RouteTraffic.Amount> carried;
     private final Set<L> open = new HashSet<>();

@@ -19,16 +19,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The bytes of a link: frames of items, each a kind, a length and a body. Messages, calls and replies have a format of their
- * own, read where they lie in the frame; all else is a {@link RouteItem}.
+ * The wire format of links. A frame is a sequence of items, each with a kind, a length and a body. Messages, calls and
+ * replies have a custom format that is read in place; everything else is a {@link RouteItem}.
  */
 final class Wire {
-    /** The largest size of a frame; a larger one ends its link. */
+    /** The maximum frame size. A larger frame closes the link. */
     static final int MAX_FRAME_BYTES = 80 << 20;
 
     /**
-     * The largest size of a message, a request or an answer: less than a frame by what stands around it and may stand before
-     * it.
+     * The maximum size of a message, request or response. It leaves room in the frame for the item's own fields and for
+     * earlier items.
      */
     static final int MAX_BODY_BYTES = MAX_FRAME_BYTES - (1 << 20);
 
@@ -38,25 +38,25 @@ final class Wire {
     private static final int REPLY = 4;
     private static final int LENGTH_BYTES = 4;
 
-    /** An item's kind and length. */
+    /** The size of an item's kind and length. */
     static final int HEAD_BYTES = 1 + LENGTH_BYTES;
 
     private Wire() {}
 
-    /** Gets a frame's items, in order. */
+    /** Receives a frame's items, in order. */
     interface Reader {
         void item(RouteItem item);
 
-        /** What it takes of {@code followers} isn't shown again. */
-        default void message(Delivery delivery, MessageRunReader followers) {}
+        /** Messages that the reader takes from {@code followers} aren't passed to it again. */
+        default void message(Delivery delivery, MessageRunReader runReader) {}
 
         default void call(long id, int service, Bytes request) {}
 
-        /** {@code failure} is 0 where there is an answer. */
+        /** {@code failure} is 0 on success. */
         default void reply(long id, int failure, Bytes answer) {}
     }
 
-    /** Why one call fails, so that what can't be sent doesn't end the link for all others. */
+    /** The failure of a single oversized call, which would otherwise close the link for all other traffic. */
     static UnavailableException tooLarge(UnavailableException.Reason reason, String what, int bytes) {
         return new UnavailableException(
                 reason,
@@ -71,7 +71,7 @@ final class Wire {
         return out -> write(out, CALL, body -> body.varint(id).u8(service).bytes(request));
     }
 
-    /** {@code answer} says what went wrong where {@code failure} isn't 0. */
+    /** If {@code failure} isn't 0, {@code answer} is the error text. */
     static Consumer<BytesWriter> reply(long id, int failure, Bytes answer) {
         return out -> write(out, REPLY, body -> body.varint(id).u8(failure).bytes(answer));
     }
@@ -91,10 +91,13 @@ final class Wire {
         out.setI32(length, out.size() - length - LENGTH_BYTES);
     }
 
-    /** Shows a frame's items until {@code isOver}. Throws {@link IllegalArgumentException} where it can't be read. */
+    /**
+     * Passes a frame's items to the reader until {@code isOver}. Throws {@link IllegalArgumentException} if the frame
+     * is malformed.
+     */
     static void read(Bytes frame, Texts texts, Reader reader, BooleanSupplier isOver) {
         BytesReader in = new BytesReader(frame);
-        MessageRunReader followers = new MessageRunReader(frame);
+        MessageRunReader runReader = new MessageRunReader(frame);
         while (in.remaining() > 0 && !isOver.getAsBoolean()) {
             int kind = in.u8();
             Bytes item = in.bytes(in.i32());
@@ -103,9 +106,9 @@ final class Wire {
                 case ITEM -> reader.item(parse(body.rest()));
                 case MESSAGE -> {
                     Delivery delivery = delivery(body, texts);
-                    followers.follow(item);
-                    reader.message(delivery, followers);
-                    in.bytes(followers.takenOfFrame());
+                    runReader.follow(item);
+                    reader.message(delivery, runReader);
+                    in.bytes(runReader.takenOfFrame());
                 }
                 case CALL -> reader.call(body.varint(), body.u8(), body.rest());
                 case REPLY -> reader.reply(body.varint(), body.u8(), body.rest());
@@ -122,7 +125,7 @@ final class Wire {
         }
     }
 
-    /** Writes messages; what one after the other repeats is encoded once. Guarded by its owner. */
+    /** Encodes messages. Strings that repeat in consecutive messages are encoded once. Guarded by its owner. */
     static final class Encoder {
         private final Encoded account = new Encoded();
         private final Encoded to = new Encoded();
@@ -133,7 +136,7 @@ final class Wire {
             int length = begin(out, MESSAGE);
             account.write(out, delivery.account());
             to.write(out, delivery.to());
-            // Empty where the subscriber sees the subject that the message is sent to.
+            // Empty if the message's subject equals the matched subject.
             subject.write(out, message.subject().equals(delivery.to()) ? "" : message.subject());
             text(out, message.reply());
             out.u8(delivery.hops() << 1 | (delivery.plain() ? 1 : 0))
@@ -196,12 +199,15 @@ final class Wire {
         return queues;
     }
 
-    /** As many bytes as the number before them says. */
+    /** Reads a length-prefixed byte string. */
     private static Bytes size(BytesReader in) {
         return in.bytes(Math.toIntExact(in.varint()));
     }
 
-    /** What one link's messages repeat: it is decoded once. Owned by the link's thread. */
+    /**
+     * Caches strings that repeat in one link's consecutive messages, so that they are decoded once. Owned by the link's
+     * thread.
+     */
     static final class Texts {
         private final Repeated account = new Repeated();
         private final Repeated to = new Repeated();
@@ -242,10 +248,10 @@ final class Wire {
                 .build();
     }
 
-    /** @param seenAt the host that the node is seen at; empty where this isn't known */
+    /** @param seenAt the remote host of the node's connection; empty if unknown */
     static Announcement announcement(Hello hello, String seenAt) {
-        Announcement said = announcement(hello);
-        return hello.getHostGuessed() && !seenAt.isEmpty() ? said.at(seenAt) : said;
+        Announcement received = announcement(hello);
+        return hello.getHostGuessed() && !seenAt.isEmpty() ? received.at(seenAt) : received;
     }
 
     private static Announcement announcement(Hello hello) {
@@ -264,7 +270,9 @@ final class Wire {
                 hello.getOlderCopy());
     }
 
-    /** 0 stands for no failure on the wire. The codes are the format: append new ones, never renumber. */
+    /**
+     * The wire code of a failure; 0 means success. The codes are part of the format: append new ones, never renumber.
+     */
     static int code(UnavailableException.Reason reason) {
         return switch (reason) {
             case NOT_LEADER -> 1;
@@ -277,7 +285,7 @@ final class Wire {
         };
     }
 
-    /** What an unknown code says is the weakest: the outcome isn't known. */
+    /** An unknown code maps to the weakest claim, an unknown outcome. */
     static UnavailableException.Reason reason(int code) {
         for (UnavailableException.Reason reason : UnavailableException.Reason.values()) {
             if (code(reason) == code) {

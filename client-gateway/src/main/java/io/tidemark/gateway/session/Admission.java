@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one client gets in: the door it came through, the time it has to say who it is, the judgement that is under way, and how
- * long that holds. Owned by its event loop.
+ * The authentication state of one connection: its listener, its nonce, the authentication in progress, and the timer
+ * for the authentication timeout or the user's expiry. Owned by the connection's event loop.
  */
 final class Admission {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -32,16 +32,16 @@ final class Admission {
     private final String nonce;
     private @Nullable ScheduledFuture<?> timer;
     private @Nullable CompletableFuture<AuthResult> authentication;
-    private @Nullable Authenticator authenticate;
+    private @Nullable Authenticator authenticator;
 
-    /** {@code id} is the session's number. */
+    /** {@code id} is the session ID. */
     Admission(long id, Channel channel, EventLoop loop, SessionSetup setup, BoundListener boundListener) {
         this.id = id;
         this.channel = channel;
         this.loop = loop;
         this.setup = setup;
         this.boundListener = boundListener;
-        this.nonce = isOfLeafs() || users().needsNonce() ? newNonce() : "";
+        this.nonce = isLeafListener() || users().needsNonce() ? newNonce() : "";
     }
 
     private static String newNonce() {
@@ -50,7 +50,7 @@ final class Admission {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** What stands before the connection's number in the log. */
+    /** The prefix of the connection ID in log lines. */
     String label() {
         return switch (boundListener.listener().type()) {
             case STANDARD -> "cid";
@@ -59,29 +59,29 @@ final class Admission {
         };
     }
 
-    /** What INFO says to this client. */
+    /** The INFO for this client. */
     ServerInfo info(long maxPayload) {
         return boundListener.info(setup.sessions(), nonce).with(users().isRequired(), maxPayload);
     }
 
-    /** The user of a client without credentials, if there is one; servers always need credentials. */
+    /** The user for a client without credentials, if there is one. Leaf nodes always need credentials. */
     Optional<User> anonymous() {
-        return isOfLeafs() ? Optional.empty() : users().anonymous(type());
+        return isLeafListener() ? Optional.empty() : users().anonymous(type());
     }
 
     ConnectionType type() {
         return boundListener.listener().type();
     }
 
-    boolean isOfLeafs() {
+    boolean isLeafListener() {
         return boundListener.listener().type() == ConnectionType.LEAFNODE;
     }
 
     private Authenticator users() {
-        return setup.authenticator().behind(boundListener.listener().type());
+        return setup.authenticator().forConnection(boundListener.listener().type());
     }
 
-    /** Calls {@code onTimeout} where no credentials are shown in time. */
+    /** Calls {@code onTimeout} if no credentials arrive within the authentication timeout. */
     void awaitCredentials(Runnable onTimeout) {
         long nanos = boundListener
                 .listener()
@@ -90,28 +90,28 @@ final class Admission {
         timer = loop.schedule(onTimeout, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Judges what the client shows; however long that takes, its time isn't running any more. */
-    CompletableFuture<AuthResult> authenticate(ConnectOptions said) {
-        return reauthenticate(said, "");
+    /** Authenticates the client. Cancels the authentication timeout, so a slow authenticator doesn't trigger it. */
+    CompletableFuture<AuthResult> authenticate(ConnectOptions received) {
+        return reauthenticate(received, "");
     }
 
     /** See {@link Authenticator#reauthenticate}. */
-    CompletableFuture<AuthResult> reauthenticate(ConnectOptions said, String calloutJwt) {
+    CompletableFuture<AuthResult> reauthenticate(ConnectOptions received, String calloutJwt) {
         stop();
         Authenticator now = users();
         CompletableFuture<AuthResult> authResult =
-                now.reauthenticate(boundListener.listener().present(channel, id, said, nonce), calloutJwt);
-        authenticate = now;
+                now.reauthenticate(boundListener.listener().present(channel, id, received, nonce), calloutJwt);
+        authenticator = now;
         authentication = authResult;
         return authResult;
     }
 
-    /** True where other rules hold than those that the client was judged by. */
+    /** True if the authenticator has been replaced since this client's authentication started. */
     boolean isOutdated() {
-        return authenticate != null && authenticate != users();
+        return authenticator != null && authenticator != users();
     }
 
-    /** Calls {@code onExpiry} when the user has to leave. */
+    /** Calls {@code onExpiry} when the user's authentication expires. */
     void admitted(User user, Runnable onExpiry) {
         stop();
         long expires = user.bounds().expires();
@@ -122,7 +122,7 @@ final class Admission {
         }
     }
 
-    /** The client has gone: nobody needs to know any more. */
+    /** Cancels the timer and any authentication in progress. */
     void stop() {
         if (timer != null) {
             timer.cancel(false);

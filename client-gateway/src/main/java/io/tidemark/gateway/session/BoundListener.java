@@ -4,9 +4,9 @@ import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 
-/** A door that is open at {@code port}; {@code listening} is where INFO says that it is. */
+/** A listener that is bound to {@code port}. {@code listening} is the address that INFO advertises for it. */
 public record BoundListener(ListenerConfig listener, int port, ServerInfo.Listening listening) {
-    /** What INFO says to a client that came in here. */
+    /** The INFO for a client of this listener. */
     ServerInfo info(Sessions sessions, String nonce) {
         ServerInfo here = sessions.info().through(listening, listener.transport(), nonce);
         return switch (listener.type()) {
@@ -16,7 +16,7 @@ public record BoundListener(ListenerConfig listener, int port, ServerInfo.Listen
         };
     }
 
-    /** The same door, which INFO shows at this address; an empty host and port 0 stand for the door's own. */
+    /** Returns a copy with this advertised address. An empty host or port 0 means the listener's own. */
     BoundListener shownAt(ServerInfo.Listening advertise) {
         return new BoundListener(
                 listener,

@@ -13,15 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a client to another node without failing its calls. No moment is safe for closing: a client writes until it has read the
- * end of the connection, and waits for its answers across the reconnect. So only the direction towards the client is closed, what it
- * still sends is carried out, and a {@link ReplyForwarder} brings the answers to where it turns up. Owned by the session's event loop.
+ * Moves a client to another node without failing its requests. No moment is safe for a full close: a client keeps
+ * writing until it reads EOF, and waits for its replies across the reconnect. So only the output is closed, the
+ * client's remaining operations are still executed, and a {@link ReplyForwarder} forwards the replies to the node at
+ * which the client reconnects. Owned by the session's event loop.
  */
 final class ClientDrain {
-    /** How long kept answers wait: longer than the two seconds that clients pause before they try an address again. */
+    /**
+     * How long buffered replies are kept: longer than the two seconds that clients wait before they retry an address.
+     */
     static final Duration LONGEST = Duration.ofSeconds(3);
 
-    /** How long requests and answers may still be on their way. */
+    /** How long requests and replies may still be in flight. */
     private static final Duration SHORTEST = Duration.ofSeconds(1);
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
@@ -40,21 +43,21 @@ final class ClientDrain {
         beganAtNanos = loop.nanoTime();
     }
 
-    /** {@code done} is called when the session is closed and no answer is kept any more. */
+    /** Starts the drain. {@code done} is called when the session is closed and no reply is buffered any more. */
     void begin(SessionOutput output, Runnable done) {
         takeOver(ClientDrain::awaitsAnswers);
         output.endWhenWritten(() -> ListenerConfig.closeOutput(session.channel()));
         look(done);
     }
 
-    /** Other inboxes may be those of push consumers, which had better pause. */
+    /** True for pull and request inboxes. Other inboxes may belong to push consumers, which should pause instead. */
     private static boolean awaitsAnswers(Subscription subscription) {
         return subscription.hasPulled()
                 || subscription.subject().startsWith(INBOXES)
                         && subscription.subject().endsWith(".*");
     }
 
-    /** The client has subscribed before it noticed the end: a request may follow. */
+    /** Takes over an inbox that the client subscribed to before it noticed the close, since a request may follow. */
     void subscribed() {
         takeOver(subscription -> subscription.subject().startsWith(INBOXES));
     }
@@ -68,7 +71,10 @@ final class ClientDrain {
         session.subscriptions().drop();
     }
 
-    /** Takes a message that has just missed the client's own subscription; false where it is no answer. Any thread. */
+    /**
+     * Takes a message that arrived just after the client's own subscription was removed. Returns false if the message
+     * is not a reply. Any thread.
+     */
     boolean keep(Subscription subscription, String to, Message message) {
         return replyForwarder.deliver(subscription, to, message);
     }

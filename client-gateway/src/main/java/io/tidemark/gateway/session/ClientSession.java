@@ -22,7 +22,7 @@ final class ClientSession extends Session {
     @Override
     void dismiss(Runnable done) {
         loop.execute(() -> {
-            if (!isClosed() && login.isIn() && setup.router().hasOtherNodes()) {
+            if (!isClosed() && login.isAuthenticated() && setup.router().hasOtherNodes()) {
                 ClientDrain begun = new ClientDrain(
                         this,
                         loop,

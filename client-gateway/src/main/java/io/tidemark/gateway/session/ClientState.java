@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one client: what its CONNECT said, who it acts for, and what that allows. Changed by its event loop; any
- * thread may read where nothing else is said.
+ * The state of one client: its CONNECT options, its authenticated user, and the resulting permissions and limits.
+ * Written by its event loop; any thread may read unless a member says otherwise.
  */
 final class ClientState {
     private final SessionSetup setup;
@@ -27,7 +27,7 @@ final class ClientState {
     private volatile @Nullable User user;
     private volatile ResponsePermissions replies = ResponsePermissions.NONE;
 
-    // Read by the event loop alone.
+    // Read only by the event loop.
     private ClientLimits account = ClientLimits.NONE;
     private @Nullable AccountUse use;
     private @Nullable RouteCache routes;
@@ -42,39 +42,39 @@ final class ClientState {
         return options;
     }
 
-    void options(ConnectOptions said) {
-        options = said;
+    void options(ConnectOptions received) {
+        options = received;
     }
 
-    /** Null before it is known. */
+    /** Null until the user is known. */
     @Nullable
     User user() {
         return user;
     }
 
-    /** Empty before it is known. */
+    /** Empty until the user is known. */
     String userName() {
         User me = user;
         return me == null ? "" : me.name();
     }
 
-    /** Empty before it is known. */
+    /** Empty until the user is known. */
     String account() {
         User me = user;
         return me == null ? "" : me.account();
     }
 
-    /** The reply subjects that it may answer. */
+    /** The reply subjects that the client may respond to. */
     ResponsePermissions replies() {
         return replies;
     }
 
-    /** What the event loop remembers of the account's subjects. On that loop, once the user is known. */
+    /** The event loop's route cache for the account. Call on that loop, after the user is known. */
     RouteCache routes() {
         return Objects.requireNonNull(routes);
     }
 
-    /** From here on the client acts for this user. On the event loop. */
+    /** Sets the client's user and counts the connection against the user's account. On the event loop. */
     void actAs(User known) {
         if (!known.equals(user)) {
             replies = ResponsePermissions.of(known.responses(), setup.nanoTime());
@@ -111,7 +111,10 @@ final class ClientState {
         return setup.sessions().accounts().settled(key(known), maxConnections(limitsOf(known)));
     }
 
-    /** Leaves the account where this node alone has more of its connections than it may. On the event loop. */
+    /**
+     * If this node alone exceeds the account's connection limit, removes this connection from the count and returns
+     * true. On the event loop.
+     */
     boolean leavesAsSurplus() {
         long max = maxConnections(account);
         if (max < 0 || use == null || !use.leaveIfAbove(max)) {
@@ -121,7 +124,7 @@ final class ClientState {
         return true;
     }
 
-    /** It doesn't count among the account's connections any more. On the event loop. */
+    /** Removes this connection from the account's connection count. On the event loop. */
     void leaveAccount() {
         if (use != null) {
             use.connections(-1);
@@ -129,7 +132,7 @@ final class ClientState {
         }
     }
 
-    /** True where the account has more connections than it may. On the event loop. */
+    /** True if the account exceeds its connection limit across the cluster. On the event loop. */
     boolean isOneTooMany() {
         long max = maxConnections(account);
         return max >= 0
@@ -137,7 +140,7 @@ final class ClientState {
                 && setup.sessions().accounts().inCluster(key(Objects.requireNonNull(user))) > max;
     }
 
-    /** False where it may not subscribe to anything beside the {@code present} subscriptions. On the event loop. */
+    /** Whether the client may add a subscription to the {@code present} ones. On the event loop. */
     boolean maySubscribeMore(int present) {
         int max = setup.limits().maxSubscriptions();
         return (max <= 0 || present < max)
@@ -145,30 +148,33 @@ final class ClientState {
                 && setup.router().hasRoom(present);
     }
 
-    /** True if so many subscriptions are more than its user or its account allows. On the event loop. */
+    /** True if this number of subscriptions exceeds the user's or the account's limit. On the event loop. */
     boolean hasTooMany(int subscriptions) {
         long max = ClientLimits.least(
                 Objects.requireNonNull(user).bounds().maxSubscriptions(), account.maxSubscriptions());
         return max >= 0 && subscriptions > max;
     }
 
-    /** The largest message that it may publish, headers included. On the event loop. */
+    /** The largest message that the client may publish, headers included. On the event loop. */
     long maxPayload() {
         long own = Objects.requireNonNull(user).bounds().maxPayload();
         return ClientLimits.least(setup.limits().maxPayload(), ClientLimits.least(own, account.maxPayload()));
     }
 
-    /** Whether it may publish to the subject; an answer that is due is counted. On the event loop. */
+    /**
+     * Whether the client may publish to the subject. If only a response permission allows it, one response is counted.
+     * On the event loop.
+     */
     boolean mayPublish(String subject) {
         return Objects.requireNonNull(user).publish().permitsPublish(subject) || replies.permit(subject);
     }
 
-    /** What it may subscribe to. Once the user is known. */
+    /** The client's subscribe permissions. Call after the user is known. */
     SubjectPermissions subscribing() {
         return Objects.requireNonNull(user).subscribe();
     }
 
-    /** Whether one of its subscriptions gets what is sent to the subject. */
+    /** Whether the permissions allow delivery of a message on this subject to the subscription. */
     boolean maySee(Subscription subscription, String subject) {
         User me = user;
         return !subscription.isFiltered()

@@ -82,7 +82,10 @@ public final class ConnectionAcceptor implements AutoCloseable {
         memory.whenExceeded(this::closeFullest);
     }
 
-    /** One at a time: whoever holds most is too slow for this node, and the others stay. */
+    /**
+     * While the memory budget is exceeded, closes the connection that buffers the most, one at a time, so that only the
+     * slowest consumers are lost.
+     */
     private void closeFullest() {
         if (isMakingRoom.compareAndSet(false, true)) {
             group.execute(() -> {
@@ -102,7 +105,7 @@ public final class ConnectionAcceptor implements AutoCloseable {
         }
     }
 
-    /** From here on messages can go into streams. {@code gateway} is the gateway's incarnation. */
+    /** Enables publishing to streams. {@code gateway} is the gateway's incarnation ID. */
     public void streams(long gateway, StreamClient client, String domain) {
         for (GatewayLoop loop : loops.values()) {
             PubAcks acks = new PubAcks(setup.router(), domain);
@@ -118,7 +121,7 @@ public final class ConnectionAcceptor implements AutoCloseable {
         }
     }
 
-    /** Publishes nobody's message to the streams that take its subject. Any thread. */
+    /** Publishes a message without a client connection to the streams that capture its subject. Any thread. */
     public void intoStreams(String account, Message message) {
         anyLoop(message.subject().hashCode()).execute(() -> {
             GatewayLoop loop = anyLoop(message.subject().hashCode());
@@ -128,16 +131,19 @@ public final class ConnectionAcceptor implements AutoCloseable {
     }
 
     /**
-     * Gives the streams and services here what a client of a node without a store has for them. Any thread; what one thread
-     * brings of an account stays in order.
+     * Passes a message that a node without a store has relayed for its client to the local streams and services. Any
+     * thread; messages from one thread for one account stay in order.
      *
-     * @return false where the client should slow down
+     * @return false if the client should slow down
      */
     public boolean relayed(Delivery delivery) {
         return anyLoop(delivery.account().hashCode()).relayed(delivery);
     }
 
-    /** Sends an operation to a stream, behind what the event loop's clients published to it. Any thread. */
+    /**
+     * Sends an operation to a stream, after the messages that the event loop's clients have published to it. Any
+     * thread.
+     */
     public CompletableFuture<FrameOutcome> submit(int number, int stream, FrameOperation operation) {
         GatewayLoop loop = byNumber.get(number);
         if (loop.eventLoop().inEventLoop()) {
@@ -152,12 +158,13 @@ public final class ConnectionAcceptor implements AutoCloseable {
     }
 
     /**
-     * Opens a door.
+     * Binds a listener.
      *
-     * @param advertise host and port that INFO shows; an empty host and port 0 stand for the door's own
+     * @param advertise the host and port for INFO; an empty host or port 0 means the listener's own
      */
-    public BoundListener open(ListenerConfig door, ServerInfo.Listening advertise) {
-        AtomicReference<BoundListener> boundListener = new AtomicReference<>(new BoundListener(door, 0, advertise));
+    public BoundListener open(ListenerConfig listenerConfig, ServerInfo.Listening advertise) {
+        AtomicReference<BoundListener> boundListener =
+                new AtomicReference<>(new BoundListener(listenerConfig, 0, advertise));
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channel(Sockets.listening())
@@ -179,26 +186,29 @@ public final class ConnectionAcceptor implements AutoCloseable {
                     }
                 });
         Channel open = bootstrap
-                .bind(door.host(), Math.max(0, door.port()))
+                .bind(listenerConfig.host(), Math.max(0, listenerConfig.port()))
                 .syncUninterruptibly()
                 .channel();
         int port = ((InetSocketAddress) open.localAddress()).getPort();
-        BoundListener result = new BoundListener(door, port, advertise).shownAt(advertise);
+        BoundListener result = new BoundListener(listenerConfig, port, advertise).shownAt(advertise);
         boundListener.set(result);
         boundListeners.add(boundListener);
         accepting.add(open);
         return result;
     }
 
-    /** Changes the address that INFO shows for a door; doors are numbered as they were opened, from 0. */
-    public BoundListener advertise(int door, ServerInfo.Listening address) {
-        return boundListeners.get(door).updateAndGet(boundListener -> boundListener.shownAt(address));
+    /**
+     * Changes the address that INFO advertises for a listener. Listeners are numbered from 0 in the order in which they
+     * were opened.
+     */
+    public BoundListener advertise(int listenerConfig, ServerInfo.Listening address) {
+        return boundListeners.get(listenerConfig).updateAndGet(boundListener -> boundListener.shownAt(address));
     }
 
     /**
-     * Links this node to hubs, for as long as the listener is open.
+     * Keeps this node connected to hubs until the acceptor is closed.
      *
-     * @param isChosen whether this node of its cluster shall hold the links now; asked on event loops
+     * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
     public void link(List<LeafRemote> remotes, BooleanSupplier isChosen) {
         for (LeafRemote remote : remotes) {
@@ -209,9 +219,10 @@ public final class ConnectionAcceptor implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<Channel> handshake(GatewayLoop loop, InetSocketAddress address, LeafHandshake handshake) {
-        ListenerConfig door = new ListenerConfig("", 0, null, false, null, true);
-        BoundListener boundListener = new BoundListener(door, 0, new ServerInfo.Listening("", 0));
+    private CompletableFuture<Channel> handshake(
+            GatewayLoop loop, InetSocketAddress address, OutboundLeafHandshake handshake) {
+        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, true);
+        BoundListener boundListener = new BoundListener(listenerConfig, 0, new ServerInfo.Listening("", 0));
         CompletableFuture<Channel> opened = new CompletableFuture<>();
         new Bootstrap()
                 .group(loop.eventLoop())
@@ -237,22 +248,22 @@ public final class ConnectionAcceptor implements AutoCloseable {
     }
 
     /**
-     * From here on these settings hold, also for those who are there.
+     * Applies new settings, also to existing connections.
      *
      * @param listeners in the order in which they were opened
      */
     public void apply(SessionSettings settings, List<ListenerConfig> listeners) {
         boolean reauthenticates = settings.authenticator() != setup.authenticator();
         for (int i = 0; i < listeners.size(); i++) {
-            ListenerConfig door = listeners.get(i);
-            reauthenticates |= door.mapsToUser()
+            ListenerConfig listenerConfig = listeners.get(i);
+            reauthenticates |= listenerConfig.mapsToUser()
                     != Objects.requireNonNull(boundListeners.get(i).get())
                             .listener()
                             .mapsToUser();
             boundListeners
                     .get(i)
-                    .updateAndGet(
-                            boundListener -> new BoundListener(door, boundListener.port(), boundListener.listening()));
+                    .updateAndGet(boundListener ->
+                            new BoundListener(listenerConfig, boundListener.port(), boundListener.listening()));
         }
         setup.settings(settings);
         List<Session> all = List.copyOf(setup.sessions().all());
@@ -265,20 +276,20 @@ public final class ConnectionAcceptor implements AutoCloseable {
         for (Session session : all.subList(surplus, all.size())) {
             session.settingsChanged(reauthenticates);
             listeners.stream()
-                    .filter(session::cameThrough)
-                    .forEach(door -> door.checkPins(session.channel(), () -> {
+                    .filter(session::usesListener)
+                    .forEach(listenerConfig -> listenerConfig.checkPins(session.channel(), () -> {
                         LOG.info("{} - Certificate isn't pinned any more", session);
                         session.close(CloseReason.TLS_HANDSHAKE);
                     }));
         }
     }
 
-    /** The authenticator that new clients meet. */
+    /** The authenticator for new connections. */
     public Authenticator authenticator() {
         return setup.authenticator();
     }
 
-    /** Looks whether the account's clients may stay. Any thread. */
+    /** Reauthenticates the account's clients. Any thread. */
     public void accountChanged(String account) {
         setup.sessions().all().stream()
                 .filter(session -> session.belongsTo(account))
@@ -289,9 +300,9 @@ public final class ConnectionAcceptor implements AutoCloseable {
         return Objects.requireNonNull(loops.get(channel.eventLoop()));
     }
 
-    /** Accepts nobody else. */
+    /** Stops accepting new connections. */
     public void stopAccepting() {
-        accepting.forEach(door -> door.close().syncUninterruptibly());
+        accepting.forEach(listenerConfig -> listenerConfig.close().syncUninterruptibly());
     }
 
     /** Closes sessions one by one over {@code millis}, after {@code graceMillis}. Returns at once. */

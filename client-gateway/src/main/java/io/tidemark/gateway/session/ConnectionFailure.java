@@ -8,20 +8,20 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells what an exception on a client's connection means. */
+/** Classifies exceptions on a client connection. */
 final class ConnectionFailure {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
     private ConnectionFailure() {}
 
-    /** Logs what an operator should know of it, and returns why the session ends. */
+    /** Logs the exception if it matters to an operator, and returns the close reason. */
     static CloseReason report(Session session, Throwable cause) {
         if (cause.getCause() instanceof SSLException || cause instanceof SSLException) {
             LOG.error("{} - TLS handshake error: {}", session, reason(cause));
             return CloseReason.TLS_HANDSHAKE;
         }
         if (cause instanceof DecoderException) {
-            // Anybody can send what is no WebSocket frame: that is worth one line.
+            // Any peer can send an invalid WebSocket frame, so log one line without a stack trace.
             LOG.error("{} - {}", session, cause.getMessage());
             return CloseReason.PARSE_ERROR;
         }
@@ -31,7 +31,7 @@ final class ConnectionFailure {
         return CloseReason.READ_ERROR;
     }
 
-    /** What came instead of a handshake isn't shown: it may be a CONNECT with its password. */
+    /** Omits the bytes received instead of a TLS handshake: they may be a CONNECT with a password. */
     private static String reason(Throwable cause) {
         Throwable reason = cause.getCause() instanceof SSLException inner ? inner : cause;
         return reason instanceof NotSslRecordException

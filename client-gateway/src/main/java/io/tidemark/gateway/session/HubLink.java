@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node linked to a hub while it is the one of its cluster that shall be: one connection serves all nodes. Owned by one
- * event loop.
+ * Keeps this node connected to a hub while it is the node chosen for that: one leaf node connection serves the whole
+ * cluster. Owned by one event loop.
  */
 final class HubLink {
     private static final Logger LOG = LoggerFactory.getLogger(HubLink.class);
@@ -23,10 +23,10 @@ final class HubLink {
 
     private final LeafRemote remote;
     private final BooleanSupplier isChosen;
-    private final BiFunction<InetSocketAddress, LeafHandshake, CompletableFuture<Channel>> connect;
+    private final BiFunction<InetSocketAddress, OutboundLeafHandshake, CompletableFuture<Channel>> connect;
     private final GatewayLoop loop;
     private int attempts;
-    /** Since a hub was reached last. */
+    /** Failed attempts since the last successful connection. */
     private int failures;
 
     private long notBefore;
@@ -34,15 +34,15 @@ final class HubLink {
     private @Nullable Channel channel;
 
     /**
-     * Call {@link #check} from time to time.
+     * Call {@link #check} periodically.
      *
-     * @param isChosen whether this node shall hold the link now
+     * @param isChosen whether this node should currently hold the connection
      * @param connect opens a connection on the event loop
      */
     HubLink(
             LeafRemote remote,
             BooleanSupplier isChosen,
-            BiFunction<InetSocketAddress, LeafHandshake, CompletableFuture<Channel>> connect,
+            BiFunction<InetSocketAddress, OutboundLeafHandshake, CompletableFuture<Channel>> connect,
             GatewayLoop loop) {
         this.remote = remote;
         this.isChosen = isChosen;
@@ -60,19 +60,19 @@ final class HubLink {
         } else if (!isBusy && loop.nanoTime() - notBefore >= 0) {
             isBusy = true;
             Hub hub = remote.hubs().get(attempts % remote.hubs().size());
-            LeafHandshake handshake = new LeafHandshake(remote, hub);
-            // Names are looked up elsewhere: that may take long.
+            OutboundLeafHandshake handshake = new OutboundLeafHandshake(remote, hub);
+            // Resolve the host name off the event loop, because DNS can be slow.
             CompletableFuture.supplyAsync(() -> new InetSocketAddress(hub.host(), hub.port()))
                     .thenComposeAsync(address -> connect.apply(address, handshake), loop::execute)
                     .whenCompleteAsync((opened, failure) -> opened(handshake, opened, failure), loop::execute);
         }
     }
 
-    private void opened(LeafHandshake handshake, @Nullable Channel opened, @Nullable Throwable failure) {
+    private void opened(OutboundLeafHandshake handshake, @Nullable Channel opened, @Nullable Throwable failure) {
         if (opened == null) {
             attempts++;
             failures++;
-            // As often as nats-server says it by default: the first time, and then once an hour.
+            // Log as often as nats-server does by default: the first failure, then once an hour.
             if (failures % 3600 == 1) {
                 LOG.error(
                         "Error trying to connect as leafnode to remote server \"{}\" (attempt {}): {}",
@@ -92,7 +92,7 @@ final class HubLink {
                 }));
     }
 
-    private void ended(LeafHandshake handshake) {
+    private void ended(OutboundLeafHandshake handshake) {
         channel = null;
         isBusy = false;
         long jitter = ThreadLocalRandom.current().nextLong(RETRY.toNanos());

@@ -18,21 +18,21 @@ final class InboundLeafSession extends LeafSession {
     @Override
     @Nullable
     ClientOp onConnect(ClientOp.Connect connect) {
-        LeafHello said = LeafJson.read(connect.json()).orElse(null);
+        LeafHello received = LeafJson.read(connect.json()).orElse(null);
         String cluster = setup.sessions().info().cluster().name();
-        if (said == null) {
+        if (received == null) {
             close(CloseReason.PROTOCOL_VIOLATION);
-        } else if (!said.language().isEmpty()) {
+        } else if (!received.language().isEmpty()) {
             fail("attempted to connect to leaf node port", CloseReason.WRONG_PORT);
-        } else if (said.cluster().contains(" ")) {
+        } else if (received.cluster().contains(" ")) {
             fail("cluster name cannot contain spaces or tabs", CloseReason.PROTOCOL_VIOLATION);
-        } else if (!cluster.isEmpty() && said.cluster().equals(cluster)) {
+        } else if (!cluster.isEmpty() && received.cluster().equals(cluster)) {
             fail("remote leafnode has same cluster name", CloseReason.CLUSTER_NAMES_IDENTICAL);
-        } else if (said.isHub()) {
+        } else if (received.isHub()) {
             fail("a remote with hub: true is not supported yet", CloseReason.PROTOCOL_VIOLATION);
         } else {
-            String origin = said.cluster().isEmpty() ? said.server() + "/" + id() : said.cluster();
-            leaf.identified(said, origin, new SubjectPermissions(null, said.denied()));
+            String origin = received.cluster().isEmpty() ? received.server() + "/" + id() : received.cluster();
+            leaf.identified(received, origin, new SubjectPermissions(null, received.denied()));
             return new ClientOp.Connect(LeafJson.credentials(connect.json()));
         }
         return null;
@@ -54,7 +54,7 @@ final class InboundLeafSession extends LeafSession {
         leaf.establish();
     }
 
-    /** The leaf node was told its permissions in INFO. */
+    /** The leaf node received its permissions in INFO, so a violation closes the connection. */
     @Override
     void onPermissionViolation(String error, String logged) {
         fail(error, logged + " - Check other side configuration", CloseReason.PROTOCOL_VIOLATION);

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server on the other side of a leaf node connection: it hears what the account listens to here, tells what it listens to
- * there, and messages go both ways. Owned by the session's event loop but for {@link #deliver}.
+ * The remote server of a leaf node connection. Both sides exchange the account's subscription interest, and messages
+ * flow in both directions. Owned by the session's event loop, except for {@link #deliver}.
  */
 final class LeafConnection implements Leaf, Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(LeafConnection.class);
-    /** Each server's own: another one's API is reached by the name of its domain. */
+    /** Subject prefixes that stay local to each side. The remote JetStream API is reached through its domain prefix. */
     private static final List<String> OWN_SUBJECTS = List.of("$JS.API.", "$KV.", "$OBJ.", "$SYS.", "$JS.FC.");
 
     private static final String ACKS = "$JS.ACK.";
@@ -49,7 +49,7 @@ final class LeafConnection implements Leaf, Publisher {
     private final SessionOutput output;
     private final GatewayLoop loop;
     private final SessionSetup setup;
-    /** What the other side listens to, by subject and queue. */
+    /** The remote server's interest: counts by subject and queue. */
     private final Map<List<String>, Integer> theirs = new HashMap<>();
 
     /** The trace of the message that is being published. */
@@ -57,7 +57,7 @@ final class LeafConnection implements Leaf, Publisher {
 
     private volatile @Nullable LeafHello hello;
     private volatile String origin = "";
-    /** What the other side wants to get, whatever it listens to. */
+    /** The subjects that the remote server accepts, regardless of its interest. */
     private volatile SubjectPermissions wanted = SubjectPermissions.ALL;
 
     private volatile @Nullable LeafInterestSender feed;
@@ -79,20 +79,20 @@ final class LeafConnection implements Leaf, Publisher {
         this.setup = setup;
     }
 
-    /** The other server's name; empty before it is known. Any thread. */
+    /** The remote server's name; empty until it is known. Any thread. */
     String server() {
-        LeafHello said = hello;
-        return said == null ? "" : said.server();
+        LeafHello received = hello;
+        return received == null ? "" : received.server();
     }
 
-    /** The subjects that it has told of. Any thread. */
+    /** The subjects in which the remote server has registered interest. Any thread. */
     List<String> listensTo() {
         synchronized (theirs) {
             return theirs.keySet().stream().map(kind -> kind.get(0)).toList();
         }
     }
 
-    /** True where both are of one server for one of its accounts. Any thread. */
+    /** True if both connections come from the same server and bind the same accounts. Any thread. */
     boolean isSameAs(LeafConnection other) {
         LeafHello one = hello;
         LeafHello two = other.hello;
@@ -105,22 +105,22 @@ final class LeafConnection implements Leaf, Publisher {
                 && client.account().equals(other.client.account());
     }
 
-    /** All servers of one cluster have the same one. */
+    /** Identifies the remote side. All servers of one cluster have the same origin. */
     @Override
     public String origin() {
         return origin;
     }
 
-    // --- how it begins and ends
+    // --- setup and teardown
 
-    /** {@code info} is what is said to this connection; the account is empty before it is known. */
+    /** Sends {@code info} as a leaf node INFO. Its account is empty until the user is known. */
     void sendInfo(ServerInfo info) {
         User user = client.user();
         Bound bound = user == null || hello == null
                 ? Bound.NONE
                 : new Bound(user.account(), subjects(user.subscribe()), subjects(user.publish()));
         String here = info.listening().host() + ":" + info.listening().port();
-        writer.say(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
+        writer.write(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
     }
 
     private static Subjects subjects(SubjectPermissions rules) {
@@ -129,8 +129,8 @@ final class LeafConnection implements Leaf, Publisher {
     }
 
     /** The other server has sent its CONNECT or first INFO. {@code deliverable} are the subjects that it accepts. */
-    void identified(LeafHello said, String itsOrigin, SubjectPermissions deliverable) {
-        hello = said;
+    void identified(LeafHello received, String itsOrigin, SubjectPermissions deliverable) {
+        hello = received;
         origin = itsOrigin;
         wanted = deliverable;
     }
@@ -139,11 +139,11 @@ final class LeafConnection implements Leaf, Publisher {
         return hello != null;
     }
 
-    /** The account is known: starts to exchange interest. */
+    /** Starts to exchange interest. Call after the account is known. */
     void establish() {
         String account = client.account();
         LOG.info("{} - Leafnode connection created for account: {}", session, account);
-        writer.say(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
+        writer.write(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
         feed = new LeafInterestSender(
                 setup.router().interestOf(account, origin()), this::mayHearOf, writer, output, loop);
     }
@@ -152,20 +152,20 @@ final class LeafConnection implements Leaf, Publisher {
         return feed != null;
     }
 
-    /** What the other side listened to is over. */
+    /** Stops sending interest and removes the remote server's interest from the router. */
     void ended() {
         if (feed != null) {
             feed.end();
             synchronized (theirs) {
                 theirs.keySet()
                         .forEach(kind ->
-                                setup.router().interestBehind(this, client.account(), kind.get(0), kind.get(1), 0));
+                                setup.router().leafInterest(this, client.account(), kind.get(0), kind.get(1), 0));
                 theirs.clear();
             }
         }
     }
 
-    // --- what each side listens to
+    // --- interest
 
     private boolean mayHearOf(String subject) {
         return !subject.equals(ALL_ACKS)
@@ -181,7 +181,7 @@ final class LeafConnection implements Leaf, Publisher {
         String account = client.account();
         String subject = interest.subject();
         if (subject.equals(setup.sessions().loopSubject(account))) {
-            session.onLastingError();
+            session.onPersistentError();
             session.fail(
                     "Loop detected for leafnode account=" + ProtocolWriter.quoted(account)
                             + ". Delaying attempt to reconnect for 30s",
@@ -201,11 +201,11 @@ final class LeafConnection implements Leaf, Publisher {
                     theirs.put(kind, interest.count());
                 }
             }
-            setup.router().interestBehind(this, account, subject, interest.queue(), interest.count());
+            setup.router().leafInterest(this, account, subject, interest.queue(), interest.count());
         }
     }
 
-    /** Whether the subscription is taken. Of what a wildcard covers, only the permitted part is delivered. */
+    /** Whether the subscription is accepted. A wildcard always is, but only its permitted subjects are delivered. */
     private boolean mayListen(String subject) {
         return subject.startsWith(LOOPS)
                 || subject.indexOf('*') >= 0
@@ -228,7 +228,8 @@ final class LeafConnection implements Leaf, Publisher {
         String reply = message.reply();
         int shown = reply.startsWith(ACKS) ? reply.indexOf('@') : -1;
         if (shown >= 0) {
-            // A consumer's: the subject that the message was stored under stands behind the one that takes the ack.
+            // A consumer delivery: the reply field is the ack subject, then '@', then the subject under which the
+            // message was stored.
             Message delivered = new Message(
                     reply.substring(shown + 1), reply.substring(0, shown), message.headers(), message.payload());
             router.deliver(cache, subject, delivered, routed.queues(), origin());
@@ -265,7 +266,7 @@ final class LeafConnection implements Leaf, Publisher {
         }
         boolean showsAnother = !message.subject().equals(to) && !message.reply().isEmpty();
         String reply = showsAnother ? message.reply() + "@" + message.subject() : message.reply();
-        writer.say(out -> NatsEncoder.leafMessage(out, to, reply, queues, message.headers(), message.payload()));
+        writer.write(out -> NatsEncoder.leafMessage(out, to, reply, queues, message.headers(), message.payload()));
         client.replies().delivered(message.reply());
         return true;
     }

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the other side of a leaf node connection what its account listens to here. What has changed is noted, and looked at when
- * its turn comes: however often it changes, the last state is told. Any thread.
+ * Sends the account's local subscription interest to the other side of a leaf node connection. Changed subjects are
+ * queued and their count is read at send time, so repeated changes coalesce into the latest state. Any thread.
  */
 final class LeafInterestSender {
     private static final int AT_ONCE = 1000;
     private static final int BEFORE_A_MESSAGE = 10_000;
-    /** Beyond so many bytes, the other side has to read first. */
+    /** Background sending pauses while the connection has more pending output than this. */
     private static final long MAX_PENDING_BYTES = 4 << 20;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -33,7 +33,7 @@ final class LeafInterestSender {
     private final ProtocolWriter writer;
     private final SessionOutput output;
     private final GatewayLoop loop;
-    /** The first ones have waited longest. */
+    /** Subjects whose interest has changed, oldest first. */
     private final Set<Kind> changed = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -45,7 +45,10 @@ final class LeafInterestSender {
 
     private record Kind(String subject, String queue) {}
 
-    /** Begins with all that there is. {@code isShared} is true for subjects that the other side may hear of. */
+    /**
+     * Starts by sending all existing interest. {@code isShared} is true for subjects that may be propagated to the
+     * other side.
+     */
     LeafInterestSender(
             InterestView interest,
             Predicate<String> isShared,
@@ -83,8 +86,8 @@ final class LeafInterestSender {
     }
 
     /**
-     * Call before a message is sent: whoever answers it has to know that the publisher listens, which it may have begun just
-     * before. Any thread.
+     * Sends pending interest. Call before sending a message: the publisher may have just subscribed to the reply
+     * subject, and the responder's server must know that. Any thread.
      */
     void catchUp() {
         tell(BEFORE_A_MESSAGE);
@@ -92,7 +95,7 @@ final class LeafInterestSender {
 
     private synchronized void tell(int atOnce) {
         for (int i = 0; i < atOnce && !isOver; i++) {
-            // Before it is looked at: whoever changes it from now on notes it again.
+            // Dequeue before reading the count, so that a concurrent change queues the subject again.
             Kind kind = takeChanged();
             if (kind == null) {
                 return;
@@ -100,7 +103,7 @@ final class LeafInterestSender {
             int count = interest.count(kind.subject(), kind.queue());
             Integer before = count == 0 ? told.remove(kind) : told.put(kind, count);
             if (count != (before == null ? 0 : before)) {
-                writer.say(out -> NatsEncoder.interest(out, kind.subject(), kind.queue(), count));
+                writer.write(out -> NatsEncoder.interest(out, kind.subject(), kind.queue(), count));
             }
         }
     }
@@ -117,7 +120,7 @@ final class LeafInterestSender {
         }
     }
 
-    /** Nothing is told any more. */
+    /** Stops sending interest. */
     void end() {
         isOver = true;
         watch.close();

@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server or cluster that this node links itself to, as its leaf.
+ * A server or cluster to which this node connects as a leaf node.
  *
- * @param hubs its addresses: one after the other is tried
- * @param account whose subjects are shared
- * @param tls null where the hub decides, and is known by the authorities that Java trusts
- * @param denyImports subjects that aren't taken over from there
- * @param denyExports subjects that don't leave this side
+ * @param hubs the remote's addresses, tried in turn
+ * @param account the local account whose subjects are shared
+ * @param tls if null, TLS is used when the hub requires it, and the hub is verified against Java's default trust store
+ * @param denyImports subjects that aren't accepted from the hub
+ * @param denyExports subjects that aren't sent to the hub
  */
 public record LeafRemote(
         List<Hub> hubs,
@@ -27,9 +27,11 @@ public record LeafRemote(
         denyExports = List.copyOf(denyExports);
     }
 
-    /** An address, with what it says of who comes; {@code user} and {@code password} are empty where it doesn't. */
+    /**
+     * A hub address with the credentials from its URL; {@code user} and {@code password} are empty if the URL has none.
+     */
     public record Hub(String host, int port, boolean isEncrypted, String user, String password) {
-        /** Without the password. */
+        /** Omits the password. */
         @Override
         public String toString() {
             return host + ":" + port;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 abstract sealed class LeafSession extends Session permits InboundLeafSession, OutboundLeafSession {
     private static final Logger LOG = LoggerFactory.getLogger(LeafSession.class);
     /** Errors that the next connection attempt would get again. */
-    private static final List<String> LASTING_ERRORS =
+    private static final List<String> PERSISTENT_ERRORS =
             List.of("Loop detected", "same cluster name", "Permissions Violation");
 
     final LeafConnection leaf;
@@ -36,7 +36,7 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
     abstract void onPermissionViolation(String error, String logged);
 
     /** The connection fails for a cause that a quick reconnect wouldn't cure. */
-    void onLastingError() {}
+    void onPersistentError() {}
 
     @Override
     final @Nullable ClientOp intercept(ClientOp op) {
@@ -52,8 +52,8 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
             leaf.listen(interest);
         } else if (op instanceof ClientOp.Refused refused) {
             LOG.error("{} - Leafnode Error {}", this, refused.why());
-            if (LASTING_ERRORS.stream().anyMatch(refused.why()::contains)) {
-                onLastingError();
+            if (PERSISTENT_ERRORS.stream().anyMatch(refused.why()::contains)) {
+                onPersistentError();
             }
             close(CloseReason.PROTOCOL_VIOLATION);
         } else {

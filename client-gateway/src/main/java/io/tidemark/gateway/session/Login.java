@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether a client may come in, and later whether it may stay: other settings may hold then. Owned by its event loop. */
+/**
+ * Authenticates a client when it connects, and again when the settings or its account change. Owned by the session's
+ * event loop.
+ */
 final class Login {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final int MAX_PROTOCOL = 1;
@@ -27,7 +30,7 @@ final class Login {
     private final ClientState client;
     private final GatewayLoop loop;
     private final SessionSetup setup;
-    private boolean isIn;
+    private boolean isAuthenticated;
     private boolean isAuthenticating;
     private boolean isCounted;
     private String calloutJwt = "";
@@ -40,17 +43,17 @@ final class Login {
         this.setup = setup;
     }
 
-    /** True once it has said who it is, and that is right. */
-    boolean isIn() {
-        return isIn;
+    /** True once the client's CONNECT has been authenticated. */
+    boolean isAuthenticated() {
+        return isAuthenticated;
     }
 
-    /** True while somebody looks at its credentials: what it says next has to wait. */
+    /** True while authentication is in progress. The client's further operations must wait. */
     boolean isAuthenticating() {
         return isAuthenticating;
     }
 
-    /** Lets it in without a word where that is allowed; else it has some time to say who it is. */
+    /** Admits the client as the anonymous user if that is allowed; otherwise starts the authentication timeout. */
     void begin() {
         Optional<User> anonymous = admission.anonymous();
         if (anonymous.isPresent()) {
@@ -62,7 +65,7 @@ final class Login {
         }
     }
 
-    /** The connection is gone: no verdict is waited for any more. */
+    /** Cancels any authentication in progress, because the connection has closed. */
     void stop() {
         admission.stop();
         isAuthenticating = false;
@@ -122,8 +125,8 @@ final class Login {
 
     private void decide(ConnectOptions wanted, AuthResult authResult) {
         if (authResult instanceof AuthResult.Refused refused) {
-            // A client that was never let in isn't told why.
-            refuse(isIn ? refused.why() : Refusal.VIOLATION);
+            // A client that was never admitted gets only the generic error.
+            refuse(isAuthenticated ? refused.why() : Refusal.VIOLATION);
         } else if (authResult instanceof AuthResult.Admitted admitted) {
             calloutJwt = admitted.calloutJwt();
             admit(wanted, admitted.user());
@@ -134,11 +137,11 @@ final class Login {
         setup.listener().authenticationFailed(session.describe(CloseReason.AUTHENTICATION_FAILURE));
         session.fail(
                 why.text(),
-                "authentication error" + whom(client.options().credentials()),
+                "authentication error" + describeCredentials(client.options().credentials()),
                 CloseReason.AUTHENTICATION_FAILURE);
     }
 
-    private static String whom(Credentials shown) {
+    private static String describeCredentials(Credentials shown) {
         return !shown.nkey().isEmpty()
                 ? " - Nkey " + ProtocolTrace.quoted(shown.nkey())
                 : !shown.user().isEmpty()
@@ -156,8 +159,8 @@ final class Login {
         } else if (client.isOneTooMany()) {
             tooMany();
         } else {
-            boolean first = !isIn;
-            isIn = true;
+            boolean first = !isAuthenticated;
+            isAuthenticated = true;
             session.admitted();
             if (first) {
                 setup.listener().connected(session.describe());
@@ -165,9 +168,12 @@ final class Login {
         }
     }
 
-    /** A client that needs no credentials may leave CONNECT out. It counts against its account's connections all the same. */
+    /**
+     * Whether the client may execute an operation. A client that needs no credentials may omit CONNECT, but still
+     * counts against its account's connection limit.
+     */
     boolean mayAct() {
-        if (!isIn && !isCounted) {
+        if (!isAuthenticated && !isCounted) {
             isCounted = true;
             if (client.isOneTooMany()) {
                 tooMany();
@@ -187,14 +193,16 @@ final class Login {
         session.userKnown();
     }
 
-    /** Other settings hold: looks whether the client may stay, and what it may do. */
+    /** Checks the client's credentials and permissions again after a settings change. */
     void reauthenticate() {
         if (!session.isClosed() && client.user() != null && !isAuthenticating) {
-            admission.reauthenticate(client.options(), calloutJwt).whenCompleteAsync(this::keep, loop.eventLoop());
+            admission
+                    .reauthenticate(client.options(), calloutJwt)
+                    .whenCompleteAsync(this::onReauthenticated, loop.eventLoop());
         }
     }
 
-    private void keep(@Nullable AuthResult authResult, @Nullable Throwable failure) {
+    private void onReauthenticated(@Nullable AuthResult authResult, @Nullable Throwable failure) {
         User before = client.user();
         if (session.isClosed() || isAuthenticating || before == null || failure instanceof CancellationException) {
             return;

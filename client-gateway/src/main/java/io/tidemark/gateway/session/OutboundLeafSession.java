@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection that this node has opened to a hub, for an entry of {@code leafnodes.remotes}. */
 final class OutboundLeafSession extends LeafSession {
-    private final LeafHandshake handshake;
+    private final OutboundLeafHandshake handshake;
 
     OutboundLeafSession(
             Channel channel,
             GatewayLoop loop,
             SessionSetup setup,
             BoundListener boundListener,
-            LeafHandshake handshake) {
+            OutboundLeafHandshake handshake) {
         super(channel, loop, setup, boundListener);
         this.handshake = handshake;
     }
@@ -35,11 +35,11 @@ final class OutboundLeafSession extends LeafSession {
     }
 
     @Override
-    boolean cameThrough(ListenerConfig listener) {
+    boolean usesListener(ListenerConfig listener) {
         return false;
     }
 
-    /** The hub has shown no credentials, so there are none to check again. */
+    /** The hub has presented no credentials, so there are none to check again. */
     @Override
     void settingsChanged(boolean reauthenticates) {
         super.settingsChanged(false);
@@ -56,23 +56,23 @@ final class OutboundLeafSession extends LeafSession {
     /** The hub's first INFO identifies it. A later one has this node's permissions. */
     @Override
     void onInfo(ClientOp.Info info) {
-        LeafHello said = LeafJson.read(info.json()).orElse(null);
-        if (said == null || !leaf.isIdentified() && !said.isOfLeafs()) {
+        LeafHello received = LeafJson.read(info.json()).orElse(null);
+        if (received == null || !leaf.isIdentified() && !received.hasLeafUrls()) {
             fail("attempted to connect to wrong port", CloseReason.WRONG_PORT);
             return;
         }
         if (!leaf.isIdentified()) {
-            if (handshake.needsTls(said) && hasUnread()) {
+            if (handshake.needsTls(received) && hasUnread()) {
                 // A man in the middle may have injected those bytes.
                 fail("what follows INFO isn't encrypted", CloseReason.TLS_HANDSHAKE);
                 return;
             }
             leaf.identified(
-                    said,
-                    Leaf.HUB + (said.cluster().isEmpty() ? said.server() : said.cluster()),
+                    received,
+                    Leaf.HUB + (received.cluster().isEmpty() ? received.server() : received.cluster()),
                     SubjectPermissions.ALL);
         }
-        User user = handshake.heard(said, setup.sessions().info(), channel, writer);
+        User user = handshake.onInfo(received, setup.sessions().info(), channel, writer);
         if (user != null && !leaf.isEstablished()) {
             client.actAs(user);
             userKnown();
@@ -85,7 +85,7 @@ final class OutboundLeafSession extends LeafSession {
     void onPermissionViolation(String error, String logged) {}
 
     @Override
-    void onLastingError() {
+    void onPersistentError() {
         handshake.pauseLong();
     }
 }

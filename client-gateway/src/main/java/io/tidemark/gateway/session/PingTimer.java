@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** When to ask a silent client whether it lives. Owned by the event loop. */
+/** Sends PINGs to an idle client and detects a stale connection. Owned by the event loop. */
 final class PingTimer {
     private static final long FIRST_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long RTT_AGE_NANOS = Duration.ofHours(1).toNanos();
@@ -34,14 +34,17 @@ final class PingTimer {
         this.onStale = onStale;
     }
 
-    /** The client is watched from here on, although its CONNECT may still come. It expects no PING before the first PONG. */
+    /**
+     * Starts the timer, although the client's CONNECT may still arrive. The first PING waits a full interval, because a
+     * client expects no PING before its first PONG.
+     */
     void start() {
         if (next == null) {
             schedule(intervalNanos);
         }
     }
 
-    /** The first ping after the login comes early: it measures the round trip. */
+    /** Schedules the first PING after login early, to measure the round-trip time. */
     void loggedIn() {
         if (!isLoggedIn) {
             isLoggedIn = true;
@@ -57,12 +60,12 @@ final class PingTimer {
         }
     }
 
-    /** The client sent something. */
+    /** Records that the client has sent data. */
     void active() {
         activeAt = nanoTime.getAsLong();
     }
 
-    /** Returns the round trip's nanoseconds, 0 where no ping was out. */
+    /** Records a PONG. Returns the latest round-trip time in nanoseconds, or 0 if none has been measured. */
     long pong() {
         if (out > 0) {
             rttNanos = Math.max(1, nanoTime.getAsLong() - sentAt);

@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says to one client what the server itself has to say: everything but messages. Owned by its event loop. */
+/**
+ * Writes the server's control operations, such as INFO, PING, PONG, +OK and -ERR, to one connection. Client message
+ * deliveries take another path. Owned by the connection's event loop.
+ */
 final class ProtocolWriter {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
@@ -21,9 +24,9 @@ final class ProtocolWriter {
     private final Object label;
 
     /**
-     * {@code onFill} hears how full the output is.
+     * {@code onFill} receives the output's fill level after each write.
      *
-     * @param label what log lines begin with
+     * @param label the prefix of log lines
      */
     ProtocolWriter(
             SessionOutput output,
@@ -38,29 +41,29 @@ final class ProtocolWriter {
         this.label = label;
     }
 
-    void say(Consumer<BytesWriter> operation) {
+    void write(Consumer<BytesWriter> operation) {
         onFill.accept(output.say(operation));
     }
 
     void info(ServerInfo info) {
-        say(out -> NatsEncoder.info(out, InfoJson.write(info)));
+        write(out -> NatsEncoder.info(out, InfoJson.write(info)));
     }
 
     void ping() {
-        say(NatsEncoder::ping);
+        write(NatsEncoder::ping);
     }
 
     void pong() {
-        say(NatsEncoder::pong);
+        write(NatsEncoder::pong);
         if (trace.isOn()) {
             trace.out("PONG");
         }
     }
 
-    /** Where the client wants to hear that all is well. */
+    /** Sends +OK if the client is in verbose mode. */
     void ok() {
         if (client.options().delivery().verbose()) {
-            say(NatsEncoder::ok);
+            write(NatsEncoder::ok);
         }
     }
 
@@ -68,13 +71,13 @@ final class ProtocolWriter {
         error(text, text);
     }
 
-    /** Says that something is wrong; {@code logged} is how the log says it. */
+    /** Sends -ERR with {@code text} and logs {@code logged}. */
     void error(String text, String logged) {
         LOG.error("{} - {}", label, logged);
         if (trace.isOn()) {
             trace.out("-ERR " + text);
         }
-        say(out -> NatsEncoder.error(out, text));
+        write(out -> NatsEncoder.error(out, text));
     }
 
     static String quoted(String text) {

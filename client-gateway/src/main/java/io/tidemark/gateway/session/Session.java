@@ -18,7 +18,7 @@ import io.tidemark.gateway.session.loop.ProtocolTrace;
 import io.tidemark.gateway.session.loop.ReadGate;
 import io.tidemark.gateway.session.loop.SessionOutput;
 import io.tidemark.gateway.session.loop.SessionOutput.Fill;
-import io.tidemark.gateway.session.loop.SessionOutput.News;
+import io.tidemark.gateway.session.loop.SessionOutput.FlushSignal;
 import io.tidemark.gateway.subject.Backpressure;
 import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.interest.Message;
@@ -45,10 +45,13 @@ import org.slf4j.LoggerFactory;
 abstract sealed class Session extends ChannelInboundHandlerAdapter implements Receiver.Forwarding
         permits ClientSession, LeafSession {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-    /** Servers show JWTs, and name many queue groups. */
+    /** Leaf nodes need longer control lines: they send JWTs and lists of queue groups. */
     private static final int LEAF_CONTROL_LINE = 64 << 10;
 
-    /** What may wait while a login is judged. Reading stops then, but what was read may unpack to a thousand times its size. */
+    /**
+     * Limit for input buffered during authentication. Reads are paused then, but data already read may decompress to a
+     * thousand times its size.
+     */
     private static final int BEFORE_LOGIN_BYTES = 8 << 20;
 
     private static final int BEFORE_LOGIN_BYTES_IF_FULL = 128 << 10;
@@ -77,7 +80,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private boolean toldConnectInfo;
     private boolean decoding;
 
-    /** What the decoder holds of a message that isn't complete, and what waits for the end of the login. */
+    /** Bytes of the decoder's incomplete message, plus input that waits for authentication to finish. */
     private volatile int unfinishedBytes;
 
     private final HeapBudget.Meter unfinished;
@@ -92,14 +95,14 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         output = new SessionOutput(
                 channel, loop, setup.limits(), setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
         admission = new Admission(id, channel, loop.eventLoop(), setup, boundListener);
-        decoder = admission.isOfLeafs()
+        decoder = admission.isLeafListener()
                 ? NatsDecoder.ofLeafs(
                         Math.max(LEAF_CONTROL_LINE, setup.limits().maxControlLine()),
                         setup.limits().maxPayload())
                 : new NatsDecoder(
                         setup.limits().maxControlLine(), setup.limits().maxPayload());
         unfinished = setup.memory().inputs().meter();
-        client = new ClientState(setup, loop, admission.isOfLeafs());
+        client = new ClientState(setup, loop, admission.isLeafListener());
         writer = new ProtocolWriter(output, this::react, client, trace, this);
         pings = new PingTimer(loop.eventLoop(), setup, writer::ping, () -> fail("Stale Connection", CloseReason.STALE));
         gate = new ReadGate(channel, loop, stats);
@@ -113,7 +116,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return id;
     }
 
-    /** Null before it is known. Any thread. */
+    /** Null until the user is known. Any thread. */
     @Nullable
     User user() {
         return client.user();
@@ -123,7 +126,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return channel;
     }
 
-    boolean cameThrough(ListenerConfig listener) {
+    boolean usesListener(ListenerConfig listener) {
         return admission.type() == listener.type();
     }
 
@@ -131,7 +134,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return stats;
     }
 
-    /** What closing it would free: bytes that wait for the client, and those of a message that it is sending. Any thread. */
+    /** The bytes that closing the session would free: pending output and incomplete input. Any thread. */
     long heldBytes() {
         return output.pendingBytes() + unfinishedBytes;
     }
@@ -141,7 +144,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return client.account().equals(account);
     }
 
-    // --- life
+    // --- life cycle
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -181,19 +184,22 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return closed != null;
     }
 
-    /** Says why and closes. */
+    /** Sends -ERR and closes the connection. */
     void fail(String text, CloseReason reason) {
         writer.error(text);
         close(reason);
     }
 
-    /** The same, where the log says it in other words. */
+    /** Sends -ERR with {@code text}, logs {@code logged}, and closes the connection. */
     void fail(String text, String logged, CloseReason reason) {
         writer.error(text, logged);
         close(reason);
     }
 
-    /** Closes without a word, after what was written before. Any thread. */
+    /**
+     * Closes the connection without an error message. Pending output is written first, except to a slow consumer. Any
+     * thread.
+     */
     void close(CloseReason reason) {
         if (!loop.eventLoop().inEventLoop()) {
             loop.execute(() -> close(reason));
@@ -225,7 +231,10 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         });
     }
 
-    /** Closes it as too slow, in reading or in sending; {@code done} is called when it holds nothing any more. Any thread. */
+    /**
+     * Closes a connection that reads or sends too slowly, to free memory. {@code done} is called when its buffers are
+     * released. Any thread.
+     */
     void closeToMakeRoom(Runnable done) {
         loop.execute(() -> {
             boolean isSending = unfinishedBytes > output.pendingBytes();
@@ -239,7 +248,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         });
     }
 
-    /** Fewer connections are allowed now. Any thread. */
+    /** Closes the connection because {@code max_connections} was lowered. Any thread. */
     void tooMany() {
         loop.execute(() -> fail("maximum connections exceeded", CloseReason.TOO_MANY_CONNECTIONS));
     }
@@ -263,7 +272,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         if (!decoding) {
             decodeUnread();
         }
-        if (login.isIn()) {
+        if (login.isAuthenticated()) {
             setup.listener().disconnected(last);
         }
     }
@@ -281,7 +290,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         }
         unread.addLast(bytes((ByteBuf) message));
         Burst.of(decodeUnread);
-        gate.heedBackpressure();
+        gate.applyBackpressure();
     }
 
     private static ByteBuffer bytes(ByteBuf read) {
@@ -290,7 +299,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return ByteBuffer.wrap(bytes);
     }
 
-    /** Stops while credentials are looked at elsewhere; {@link Login} goes on when that is done. */
+    /** Decodes buffered input. Pauses during asynchronous authentication; {@link Login} resumes it afterwards. */
     void decodeUnread() {
         decoding = true;
         try {
@@ -325,16 +334,16 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         }
     }
 
-    /** True where the other side has said more than what is handled now. */
+    /** True if more input has been received after the current operation. */
     boolean hasUnread() {
         return unread.stream().anyMatch(ByteBuffer::hasRemaining);
     }
 
-    private void handle(ClientOp said) {
+    private void handle(ClientOp received) {
         if (trace.isOn()) {
-            trace.in(said);
+            trace.in(received);
         }
-        ClientOp op = intercept(said);
+        ClientOp op = intercept(received);
         if ((op instanceof ClientOp.Publish || op instanceof ClientOp.Subscribe) && !login.mayAct()) {
             return;
         }
@@ -367,18 +376,18 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     }
 
     /**
-     * A client that has the answer has all that was published before another client's ping was answered: it was written here
-     * before that one was.
+     * Answers a PING. A client that receives this PONG has also received everything that another client published
+     * before its own PONG, because those messages were written to this output first.
      */
     private void ping() {
         writer.pong();
-        if (login.isIn() && !toldConnectInfo && client.options().protocol() >= 1) {
+        if (login.isAuthenticated() && !toldConnectInfo && client.options().protocol() >= 1) {
             toldConnectInfo = true;
             sendInfo(true);
         }
     }
 
-    // --- what its login changes
+    // --- state changed by the login
 
     ReadGate gate() {
         return gate;
@@ -388,26 +397,29 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return subscriptions;
     }
 
-    /** Before it has said who it is, only that is read. */
+    /** Restricts the decoder to the login until the client has sent credentials. */
     void credentialsNeeded() {
         decoder.credentialsNeeded(true);
     }
 
-    /** It acts for a user now, or other bounds hold for that one. */
+    /** Called when the client's user is set or the user's limits have changed. */
     void userKnown() {
         decoder.maxPayload(client.maxPayload());
         decoder.credentialsNeeded(false);
         pings.start();
     }
 
-    /** Its CONNECT was right. */
+    /** Called when the client's CONNECT has been accepted. */
     void admitted() {
         pings.loggedIn();
         decoder.headersAllowed(client.options().delivery().headers());
         writer.ok();
     }
 
-    /** Other settings hold; {@code judges}: the client may not stay by them, or may do something else. Any thread. */
+    /**
+     * Applies changed settings. {@code reauthenticates} is true if the client's access or permissions may have changed.
+     * Any thread.
+     */
     void settingsChanged(boolean reauthenticates) {
         loop.execute(() -> {
             decoder.maxControlLine(setup.limits().maxControlLine());
@@ -419,10 +431,10 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         });
     }
 
-    /** Tells the client what INFO says now, if it can hear it. Any thread. */
+    /** Sends the current INFO if the client supports asynchronous INFO. Any thread. */
     void announceInfo() {
         loop.execute(() -> {
-            if (closed == null && login.isIn() && client.options().protocol() >= 1) {
+            if (closed == null && login.isAuthenticated() && client.options().protocol() >= 1) {
                 sendInfo(false);
             }
         });
@@ -465,7 +477,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return false;
     }
 
-    // --- receiving
+    // --- message delivery
 
     @Override
     public boolean maySee(Subscription subscription, String subject) {
@@ -488,14 +500,14 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         Bytes headers = client.options().delivery().headers() ? message.headers() : Bytes.EMPTY;
         int size = headers.size() + message.payload().size();
         Fill fill;
-        News news;
+        FlushSignal flushSignal;
         boolean last;
         synchronized (output) {
             if (output.isShut() || !subscription.count()) {
                 return keepUndelivered(subscription, to, message);
             }
             fill = output.message(message, subscription.sid(), headers);
-            news = output.news();
+            flushSignal = output.flushSignal();
             last = subscription.isOver();
             stats.out(size);
             client.replies().delivered(message.reply());
@@ -503,7 +515,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         if (trace.isOn()) {
             trace.out(subscription, message, headers);
         }
-        loop.flushSoon(output, news);
+        loop.flushSoon(output, flushSignal);
         if (last) {
             loop.execute(() -> subscriptions.forget(subscription));
         }
@@ -511,7 +523,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return true;
     }
 
-    /** Takes none where each message has to be looked at. */
+    /** Writes a run of messages under one lock. Takes none if each message needs individual handling. */
     @Override
     public void take(Subscription subscription, MessageRun run) {
         if (trace.isOn()
@@ -520,7 +532,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
             return;
         }
         Fill fill = Fill.FINE;
-        News news = News.NONE;
+        FlushSignal flushSignal = FlushSignal.NONE;
         synchronized (output) {
             long before = subscription.delivered();
             while (!output.isShut() && !subscription.isOver() && subscription.max() == 0 && run.next()) {
@@ -529,10 +541,10 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
                 stats.out(run.headers().size() + run.payload().size());
             }
             if (subscription.delivered() > before) {
-                news = output.news();
+                flushSignal = output.flushSignal();
             }
         }
-        loop.flushSoon(output, news);
+        loop.flushSoon(output, flushSignal);
         react(fill);
     }
 
@@ -551,17 +563,17 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
     // --- monitoring
 
-    /** As it is now, from any thread: what changes meanwhile may be a little old. */
+    /** A snapshot for monitoring. Any thread; values may be slightly stale. */
     SessionInfo describe() {
         return description.describe(null);
     }
 
-    /** As it was at its end. */
+    /** The final snapshot of a closing session. */
     SessionInfo describe(CloseReason reason) {
         return description.describe(reason);
     }
 
-    /** As log lines begin: where from, which connection, and for whom. */
+    /** The log prefix: remote address, connection ID and user. */
     @Override
     public String toString() {
         return description.toString();

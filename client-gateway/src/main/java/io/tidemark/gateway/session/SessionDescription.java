@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** One connection as monitoring and the log show it. Any thread: what changes meanwhile may be a little old. */
+/** Describes one connection for monitoring and logs. Any thread; values may be slightly stale. */
 final class SessionDescription {
     private final long id;
     private final Channel channel;
@@ -50,7 +50,7 @@ final class SessionDescription {
         stats.lastActivityMillis = startedAtMillis;
     }
 
-    /** {@code reason} is why it ends; null while it is open. */
+    /** {@code reason} is the close reason; null while the connection is open. */
     SessionInfo describe(@Nullable CloseReason reason) {
         return new SessionInfo(
                 id,
@@ -82,7 +82,7 @@ final class SessionDescription {
         return new SessionInfo.Transport(admission.type(), tls.getProtocol().replace("TLSv", ""), tls.getCipherSuite());
     }
 
-    /** As log lines begin: where from, which connection, and once that is known, what it is and for whom. */
+    /** The log prefix: remote address, connection ID and, once known, client software and user. */
     @Override
     public String toString() {
         String user = client.userName();

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What one client publishes: whether it may, and to whom it goes. Owned by its event loop. */
+/** Handles one client's publishes: checks permissions and routes the messages. Owned by the session's event loop. */
 final class SessionPublisher implements Publisher {
 
     private final long id;
@@ -36,7 +36,7 @@ final class SessionPublisher implements Publisher {
     /** The trace of the message that is being published. */
     private @Nullable MessageTrace trace;
 
-    /** {@code id} is the session's number, {@code receiver} what its subscriptions belong to. */
+    /** {@code id} is the session ID; {@code receiver} owns the client's subscriptions. */
     SessionPublisher(
             long id,
             Receiver receiver,
@@ -89,7 +89,9 @@ final class SessionPublisher implements Publisher {
         return subject.startsWith("$NRG.") || subject.startsWith("_GR_.");
     }
 
-    /** Whether an answer there would reach the server's own subjects with the answering client's permissions. */
+    /**
+     * True if a response to this reply subject would reach the server's own subjects with the responder's permissions.
+     */
     private static boolean isReservedReply(String reply) {
         return reply.startsWith("$JS.")
                 || reply.startsWith("$GR.")
@@ -104,7 +106,7 @@ final class SessionPublisher implements Publisher {
         Subscription own = router.ownSubscription(cache, reply, receiver);
         if (own != null) {
             Bytes status = NatsHeaders.status(503, "", "Nats-Subject: " + subject);
-            writer.say(out ->
+            writer.write(out ->
                     NatsEncoder.message(out, new WireText.Repeated(), reply, own.sid(), "", status, Bytes.EMPTY));
         }
     }

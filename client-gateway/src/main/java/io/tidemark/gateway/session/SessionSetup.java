@@ -8,7 +8,7 @@ import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.subject.SubjectRouter;
 import java.util.function.LongSupplier;
 
-/** What every session works with. */
+/** The settings and collaborators that all sessions share. */
 final class SessionSetup {
     private volatile SessionSettings settings;
     private final SubjectRouter router;
@@ -20,7 +20,7 @@ final class SessionSetup {
 
     /**
      * @param nanoTime a monotonic clock
-     * @param wallMillis since the epoch
+     * @param wallMillis a wall clock, in milliseconds since the epoch
      */
     SessionSetup(
             SessionSettings settings,
@@ -39,17 +39,17 @@ final class SessionSetup {
         this.wallMillis = wallMillis;
     }
 
-    /** From here on these hold. */
+    /** Replaces the settings for all sessions. */
     void settings(SessionSettings changed) {
         settings = changed;
     }
 
-    /** As they are now. */
+    /** The current limits. */
     SessionLimits limits() {
         return settings.limits();
     }
 
-    /** As it is now. */
+    /** The current authenticator. */
     Authenticator authenticator() {
         return settings.authenticator();
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One client's subscriptions: SUB and UNSUB. Owned by its event loop, but for {@link #all}. */
+/** One client's subscriptions; handles SUB and UNSUB. Owned by the session's event loop, except for {@link #all}. */
 final class SessionSubscriptions {
 
     private final Map<String, Subscription> bySid = new ConcurrentHashMap<>(2);
@@ -21,7 +21,7 @@ final class SessionSubscriptions {
     private final ProtocolWriter writer;
     private final SessionSetup setup;
     private final GatewayLoop loop;
-    /** Guards how many messages a subscription has got, and whether it is over. */
+    /** The lock that guards each subscription's delivery count and closed state. */
     private final Object deliveries;
 
     SessionSubscriptions(
@@ -39,7 +39,7 @@ final class SessionSubscriptions {
         this.deliveries = deliveries;
     }
 
-    /** As they are when they are looked at. Any thread. */
+    /** A live view of the subscriptions. Any thread. */
     Collection<Subscription> all() {
         return bySid.values();
     }
@@ -106,7 +106,7 @@ final class SessionSubscriptions {
         writer.ok();
     }
 
-    /** Takes a subscription that is over out of the account's interest. */
+    /** Removes a closed subscription from the account's interest. */
     void forget(Subscription subscription) {
         if (bySid.remove(subscription.sidText(), subscription)) {
 
@@ -114,14 +114,14 @@ final class SessionSubscriptions {
         }
     }
 
-    /** What was delivered before stays: it is on its way to the client. */
+    /** Stops further deliveries. Messages already in the output still reach the client. */
     private void end(Subscription subscription) {
         synchronized (deliveries) {
             subscription.end();
         }
     }
 
-    /** Other permissions hold: ends what isn't allowed any more. */
+    /** Checks all subscriptions against changed permissions and removes those that are no longer allowed. */
     void checkAll() {
         SubjectPermissions rules = client.subscribing();
         for (Subscription subscription : List.copyOf(bySid.values())) {
@@ -137,12 +137,12 @@ final class SessionSubscriptions {
         }
     }
 
-    /** Ends them all. */
+    /** Closes all subscriptions and queues their removal from the account's interest. */
     void drop() {
         if (!bySid.isEmpty()) {
             List<Subscription> gone = List.copyOf(bySid.values());
             gone.forEach(this::end);
-            loop.departures().add(client.routes().account(), gone);
+            loop.subscriptionCleanup().add(client.routes().account(), gone);
 
             bySid.clear();
         }

@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All connections, and what they add up to. Any thread. */
+/** The registry of all connections, with their aggregate statistics. Any thread. */
 public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final int MAX_CLOSED = 1000;
     private static final int KEEPS_UP_BYTES = 16 << 10;
 
     private final Map<Long, ClientSession> open = new ConcurrentHashMap<>();
-    /** Connections of leaf nodes: they aren't clients. */
+    /** Leaf node connections, which don't count as clients. */
     private final Map<Long, LeafSession> leafs = new ConcurrentHashMap<>();
 
-    /** Sessions that have ended, and whose output is still being written. */
+    /** Closed sessions whose output is still being written. */
     private final Set<Session> draining = ConcurrentHashMap.newKeySet();
 
     private final AccountConnections byAccount = new AccountConnections();
@@ -52,22 +52,22 @@ public final class Sessions {
     private volatile ServerInfo info;
     private volatile List<String> webSocketUrls = List.of();
 
-    /** {@code info} is what INFO says to everybody. */
+    /** {@code info} is the part of INFO that all connections share. */
     public Sessions(ServerInfo info) {
         this.info = info;
     }
 
-    /** What INFO says. */
+    /** The current shared INFO. */
     public ServerInfo info() {
         return info;
     }
 
-    /** Changes what INFO says from here on. */
+    /** Changes the shared INFO without sending it. */
     public synchronized void changeInfo(UnaryOperator<ServerInfo> change) {
         info = change.apply(info());
     }
 
-    /** The addresses that INFO names to WebSocket clients. */
+    /** The addresses that INFO advertises to WebSocket clients. */
     public List<String> webSocketUrls() {
         return webSocketUrls;
     }
@@ -76,12 +76,12 @@ public final class Sessions {
         webSocketUrls = List.copyOf(urls);
     }
 
-    /** Tells the clients that can hear it what INFO says now. */
+    /** Sends the current INFO to the clients that support asynchronous INFO. */
     public void announceInfo() {
         open.values().forEach(Session::announceInfo);
     }
 
-    /** The connections by account. */
+    /** The connection counts by account. */
     public AccountConnections accounts() {
         return byAccount;
     }
@@ -132,7 +132,7 @@ public final class Sessions {
         return open.size();
     }
 
-    /** How many there ever were. */
+    /** The number of connections since startup. */
     public long totalCount() {
         return lastId.get();
     }
@@ -145,7 +145,7 @@ public final class Sessions {
         return staleConnections.sum();
     }
 
-    /** The leaf node connections, in no order. */
+    /** The leaf node connections, unordered. */
     public List<LeafInfo> leafs() {
         List<LeafInfo> all = new ArrayList<>();
         for (LeafSession session : leafs.values()) {
@@ -158,14 +158,17 @@ public final class Sessions {
         return all;
     }
 
-    /** How many {@link #leafs()} would list. */
+    /** The number of connections that {@link #leafs()} would return. */
     public long leafCount() {
         return leafs.values().stream()
                 .filter(session -> !session.leaf.server().isEmpty())
                 .count();
     }
 
-    /** A server that comes again has lost the connection that it had: this side may not have noticed. */
+    /**
+     * Closes earlier connections from the same server. A server that reconnects has lost its old connection, even if
+     * this side hasn't noticed.
+     */
     void replaceLeaf(LeafSession session) {
         for (LeafSession other : leafs.values()) {
             if (other != session && other.leaf.isSameAs(session.leaf)) {
@@ -175,14 +178,17 @@ public final class Sessions {
         }
     }
 
-    /** What only this cluster listens to in the account: who tells it that has its own interest back. */
+    /**
+     * The account's loop detection subject, to which only this cluster subscribes. Receiving interest in it from a leaf
+     * node connection reveals a loop.
+     */
     String loopSubject(String account) {
         String cluster = info.cluster().name();
         String id = cluster.isEmpty() ? info.identity().serverId() : cluster;
         return "$LDS." + UUID.nameUUIDFromBytes((id + "/" + account).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What went through all connections, closed ones included. */
+    /** The total traffic of all client connections, closed ones included. */
     public SessionInfo.Traffic traffic() {
         long messagesIn = closedMessagesIn.sum();
         long bytesIn = closedBytesIn.sum();
@@ -200,31 +206,31 @@ public final class Sessions {
         return new SessionInfo.Traffic(messagesIn, bytesIn, messagesOut, bytesOut, stalls);
     }
 
-    /** The open ones, in no order. */
+    /** The open client connections, unordered. */
     public List<SessionInfo> open() {
         List<SessionInfo> all = new ArrayList<>();
         open.values().forEach(session -> all.add(session.describe()));
         return all;
     }
 
-    /** The open one of that number. */
+    /** The open client connection with this ID. */
     public Optional<SessionInfo> find(long id) {
         return Optional.ofNullable(open.get(id)).map(Session::describe);
     }
 
-    /** The user of the open session with that number. */
+    /** The user of the open client connection with this ID. */
     public Optional<User> user(long id) {
         return Optional.ofNullable(open.get(id)).map(Session::user);
     }
 
-    /** The newest closed ones, oldest first. */
+    /** The most recently closed connections, oldest first. */
     public List<SessionInfo> closed() {
         synchronized (closed) {
             return List.copyOf(closed);
         }
     }
 
-    /** Closes one without a word; false where it isn't there. */
+    /** Closes a connection without an error message. Returns false if it doesn't exist. */
     public boolean kick(long id) {
         Session session = leafs.containsKey(id) ? leafs.get(id) : open.get(id);
         if (session == null) {
@@ -235,8 +241,9 @@ public final class Sessions {
     }
 
     /**
-     * Closes the connection that holds most, and calls {@code done}, on any thread, when its memory is free. Returns false
-     * where all keep up: then links, streams or subscriptions hold the memory, and closing a client would free none.
+     * Closes the connection that buffers the most, and calls {@code done}, on any thread, when its memory is free.
+     * Returns false if all connections keep up: links, streams or subscriptions then hold the memory, and closing a
+     * client would free none.
      */
     boolean closeFullest(Runnable done) {
         Optional<Session> fullest = Stream.concat(all().stream(), draining.stream())

@@ -28,18 +28,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that is copied through a consumer of it. Whoever reads on has stored what came before:
- * this answers the consumer's flow control requests, which acks it. Where a delivery is missing, or nothing is heard, the
- * consumer begins anew behind what it knows to be acked. Any thread.
+ * Reads the origin stream of a mirror or source through a push consumer on that stream. Asking for the next page
+ * confirms that the previous ones are stored; this class then answers the consumer's flow control requests, which acks
+ * those messages. After a missing delivery or a timeout, the consumer is reset to continue after its ack floor.
+ * Thread-safe.
  */
 final class ConsumerSource implements Origin {
     /** The consumer sends a heartbeat each second. */
     private static final long MAX_SILENCE_SECONDS = 10;
 
-    /** With more than that waiting to be stored, the consumer isn't asked for more. */
+    /** While more bytes than this are waiting to be stored, the consumer isn't asked for more. */
     private static final long MAX_HELD_BYTES = 8 << 20;
 
-    /** Where a delivery's ack would go: the sequences in the stream and the consumer, the time, how many are pending. */
+    /** A delivery's ack subject. The groups are the stream sequence, consumer sequence, timestamp and pending count. */
     private static final Pattern DELIVERY = Pattern.compile(
             "\\$JS\\.ACK(?:\\.[^.]+){2}\\.[0-9]{1,18}\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9]{1,19})\\.([0-9]{1,18})");
 
@@ -51,18 +52,18 @@ final class ConsumerSource implements Origin {
 
     private @Nullable Listening listening;
     private boolean isClosed;
-    /** The number of the stream that the reader knows to be the origin; 0 before it knows one. */
+    /** The number of the origin stream last reported to the reader; 0 if none has been reported. */
     private volatile int announced;
 
-    /** Finds or makes the consumer; fails with the reason where there is none. */
+    /** Finds or creates the consumer. Fails with the reason if there is none. */
     interface Consumers {
-        /** {@code next} is the first sequence that the copy lacks. */
+        /** {@code next} is the first sequence that the mirror or source lacks. */
         CompletableFuture<DesiredConsumer> of(StreamAssignment origin, long next);
     }
 
     /**
-     * @param finder of the stream; throws {@link IllegalStateException} with the reason where there is none
-     * @param whole reads past the consumer
+     * @param finder finds the origin stream; throws {@link IllegalStateException} with the reason if there is none
+     * @param whole reads the stream directly, bypassing the consumer
      */
     ConsumerSource(
             Supplier<StreamAssignment> finder,
@@ -95,7 +96,7 @@ final class ConsumerSource implements Origin {
             return CompletableFuture.failedFuture(missing);
         }
         if (stream.number() != announced) {
-            // The reader's position may be that in a former stream of this name: nothing must be acked by it.
+            // The reader's position may refer to an earlier stream of this name, so it must not cause any acks.
             announced = stream.number();
             return CompletableFuture.completedFuture(NamedStreams.page(stream, new Messages(List.of(), 0, 0, 0)));
         }
@@ -114,7 +115,10 @@ final class ConsumerSource implements Origin {
                         }));
     }
 
-    /** An empty page that ends where this one begins: the messages themselves are to come through the consumer. */
+    /**
+     * Returns an empty page that ends just before the given one, since the messages themselves must come through the
+     * consumer.
+     */
     private static Page before(Page page) {
         List<StoredMessage> found = page.messages().messages();
         return found.isEmpty()
@@ -125,7 +129,7 @@ final class ConsumerSource implements Origin {
                         page.createdAtNanos());
     }
 
-    /** Null where nothing is listened to, or the consumer that was is gone. */
+    /** Returns null if there is no subscription, or its consumer was deleted. */
     private synchronized @Nullable Listening listeningTo(StreamAssignment stream) {
         if (listening != null && stream.consumers().withId(listening.consumer.id()) == null) {
             end(listening);
@@ -133,10 +137,13 @@ final class ConsumerSource implements Origin {
         return listening;
     }
 
-    /** Subscribes before the reset: another subscriber of the subject would have the consumer begin without this one. */
+    /**
+     * Subscribes before resetting the consumer. Otherwise another subscriber on the subject would make it start
+     * delivering without this one.
+     */
     private CompletableFuture<Listening> listen(StreamAssignment stream, DesiredConsumer found, long next) {
         Listening begun = begin(stream, found);
-        // The description comes once the stream's log has the consumer.
+        // The description is returned only once the stream has applied the consumer's creation.
         return leaders.ask(new StreamRequest.DescribeConsumers(
                         stream.number(),
                         found.revision(),
@@ -159,12 +166,15 @@ final class ConsumerSource implements Origin {
                 });
     }
 
-    /** Whether the copy's own consumer is beyond what the copy lacks, as after a change of its subjects. */
+    /**
+     * Whether the auto-created sourcing consumer has passed the next needed sequence, as happens after its subjects
+     * change.
+     */
     private static boolean hasPassed(StreamResponse described, long next) {
         return described instanceof StreamResponse.ConsumerStatuses statuses
                 && statuses.consumers().stream()
                         .anyMatch(status ->
-                                SourcingConsumer.isOne(status.config()) && status.floorStreamSequence() >= next);
+                                SourcingConsumer.isSourcing(status.config()) && status.floorStreamSequence() >= next);
     }
 
     private synchronized Listening begin(StreamAssignment stream, DesiredConsumer found) {
@@ -213,18 +223,18 @@ final class ConsumerSource implements Origin {
         }
     }
 
-    /** From one beginning of the consumer to the next. Guards itself. */
+    /** The subscription to the consumer's deliveries, from one reset to the next. Guarded by its own lock. */
     private final class Listening {
         private final StreamAssignment stream;
         private final DesiredConsumer consumer;
         private final Deque<Arrived> arrived = new ArrayDeque<>();
         private Runnable subscription = () -> {};
         private long lastConsumer;
-        /** The origin's stream sequence of the last message that is stored. */
+        /** The origin's stream sequence of the last stored message. */
         private long storedStream;
 
         private long storedConsumer;
-        /** The reply subject of the flow control request that waits for an answer; empty where none does. */
+        /** The reply subject of the unanswered flow control request; empty if there is none. */
         private String flowReply = "";
 
         private long answeredConsumer;
@@ -257,7 +267,7 @@ final class ConsumerSource implements Origin {
                     if (one.consumerSequence == 1) {
                         beginAnew();
                     } else if (lastConsumer == 0) {
-                        return; // from before the reset; otherwise the next heartbeat shows the gap
+                        return; // from before the reset; otherwise the next heartbeat reveals the gap
                     }
                     isBroken |= one.consumerSequence != lastConsumer + 1;
                     lastConsumer = one.consumerSequence;
@@ -287,7 +297,10 @@ final class ConsumerSource implements Origin {
             isBroken = false;
         }
 
-        /** Gives the reader what it waits for; with a heartbeat also the news that there is nothing. */
+        /**
+         * Completes the waiting read with the buffered messages or, on a heartbeat, with an empty page if there are
+         * none.
+         */
         private void serve(boolean isHeartbeat) {
             CompletableFuture<Page> to;
             Page page = null;
@@ -298,7 +311,7 @@ final class ConsumerSource implements Origin {
                     return;
                 }
                 to = reader;
-                if (holdsStrangers(selector)) {
+                if (hasSequenceConflict(selector)) {
                     trouble = "the origin has other messages under sequences that the mirror has used";
                 } else if (!isBroken) {
                     dropStored(selector.sequence());
@@ -318,8 +331,11 @@ final class ConsumerSource implements Origin {
             }
         }
 
-        /** Whether something counts as stored by its sequence that is newer than all of a mirror: it must not be acked. */
-        private boolean holdsStrangers(MessageSelector selector) {
+        /**
+         * Whether a message's sequence says that it is already stored although it is newer than everything in the
+         * mirror. It must not be acked.
+         */
+        private boolean hasSequenceConflict(MessageSelector selector) {
             return selector.timeNanos() > 0
                     && arrived.stream()
                             .map(Arrived::message)
@@ -336,7 +352,10 @@ final class ConsumerSource implements Origin {
             }
         }
 
-        /** Says what is stored, once that is all that was sent. Where the copy has no room for the rest, a part counts too. */
+        /**
+         * Answers flow control with the stored position once all delivered messages are stored. Partial progress is
+         * reported too, in case the destination has no room for the rest.
+         */
         private void answerFlow() {
             boolean isPart = storedConsumer > answeredConsumer && heldBytes <= MAX_HELD_BYTES;
             if (!flowReply.isEmpty() && (arrived.isEmpty() || isPart)) {

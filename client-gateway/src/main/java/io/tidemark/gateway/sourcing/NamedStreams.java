@@ -21,19 +21,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Reaches streams by their names: those that others copy, and those that get dead letters. Any thread. */
+/**
+ * Accesses streams by name: reads the origins of mirrors and sources, and sends commands to dead letter streams.
+ * Thread-safe.
+ */
 public final class NamedStreams implements SourceStreams, StreamCommandSender {
     private final Supplier<MetaImage> images;
     private final SubjectRouter router;
     private final SourceResolver names;
     private final Leaders leaders;
 
-    /** Asks the leader of the request's stream. */
+    /** Sends a request to the leader of its stream. */
     public interface Leaders {
         CompletableFuture<StreamResponse> ask(StreamRequest request);
     }
 
-    /** @param domain of this server's store; empty for none */
+    /** @param domain this server's JetStream domain; empty for none */
     public NamedStreams(Supplier<MetaImage> images, SubjectRouter router, String domain, Leaders leaders) {
         this.images = images;
         this.router = router;
@@ -53,13 +56,16 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
                                 .thenApply(stream -> named(stream, consumer, source)));
     }
 
-    /** The origin, read through the consumer that {@code consumers} gives. */
+    /** Returns the origin, read through the consumer that {@code consumers} provides. */
     Origin delivered(String account, StreamSource source, ConsumerSource.Consumers consumers) {
         return new ConsumerSource(
                 () -> find(account, source), consumers, selector -> read(account, source, selector), router, leaders);
     }
 
-    /** The consumer that somebody made for the source. Throws {@link IllegalStateException} where it doesn't suit. */
+    /**
+     * Returns the user-created consumer that the source names. Throws {@link IllegalStateException} if it is missing or
+     * unsuitable.
+     */
     private static DesiredConsumer named(
             StreamAssignment stream, StreamSource.SourceConsumer consumer, StreamSource source) {
         DesiredConsumer found = stream.consumers().get(consumer.name());
@@ -76,7 +82,7 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
         return found;
     }
 
-    /** Throws {@link IllegalStateException} with the reason where there is none. */
+    /** Finds the origin stream. Throws {@link IllegalStateException} with the reason if there is none. */
     StreamAssignment find(String account, StreamSource source) {
         return names.find(images.get(), account, source);
     }
@@ -92,7 +98,7 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
                 .thenApply(response -> page(origin, response));
     }
 
-    /** The stream's leader refuses where the stream was deleted meanwhile. */
+    /** The stream's leader refuses the read if the stream was deleted in the meantime. */
     private static Page page(StreamAssignment origin, StreamResponse response) {
         if (response instanceof Messages messages) {
             return page(origin, messages);

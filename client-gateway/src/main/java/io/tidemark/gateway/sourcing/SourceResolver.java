@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the streams that others copy. One of another account is found where nats-server would reach it: by a request to
- * create a consumer there, which must get through the accounts' exports and imports.
+ * Finds the origin stream of a mirror or source. A stream in another account is found the way nats-server reaches it: a
+ * consumer create request for it must pass through the accounts' imports and exports.
  */
 final class SourceResolver {
     private static final String CREATE = "CONSUMER.CREATE.";
@@ -20,16 +20,16 @@ final class SourceResolver {
     private final SubjectRouter router;
     private final List<String> apis;
 
-    /** @param domain of this server's store; empty for none */
+    /** @param domain this server's JetStream domain; empty for none */
     SourceResolver(SubjectRouter router, String domain) {
         this.router = router;
         apis = domain.isEmpty() ? List.of("$JS.API.") : List.of("$JS.API.", "$JS." + domain + ".API.");
     }
 
     /**
-     * Throws {@link IllegalStateException} with the reason where there is none.
+     * Throws {@link IllegalStateException} with the reason if there is no such stream.
      *
-     * @param account of the stream that copies
+     * @param account the account of the mirroring or sourcing stream
      */
     StreamAssignment find(MetaImage image, String account, StreamSource source) {
         StreamSource.External external = source.external();
@@ -39,7 +39,7 @@ final class SourceResolver {
         return found.orElseThrow(() -> new IllegalStateException("stream not found"));
     }
 
-    /** The export has to allow that verb, for that stream, with that filter or that consumer. */
+    /** The export must allow the API verb for this stream, with this filter or consumer. */
     private Optional<StreamAssignment> findExported(MetaImage image, String account, String api, StreamSource source) {
         for (Request request : requests(source)) {
             Destination end = router.destination(
@@ -59,7 +59,10 @@ final class SourceResolver {
         throw new IllegalStateException("no account offers its API as \"" + api + "\"");
     }
 
-    /** What follows the stream's name begins with a dot, or is empty. */
+    /**
+     * An API request that gives access to the origin. {@code name} and {@code filter} each begin with a dot or are
+     * empty.
+     */
     private record Request(String verb, String name, String filter) {
         boolean isAllowedBy(String arrivedName, String arrivedFilter) {
             return verb.equals(RESET)

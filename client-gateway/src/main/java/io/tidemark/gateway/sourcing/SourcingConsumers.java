@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has work queues and interest streams copied through a {@link SourcingConsumer} where the source names no consumer: makes it
- * when the copying begins, and deletes it when the copy gives that origin up. Any thread, but {@link #update} on one.
+ * Manages the {@link SourcingConsumer} through which a work queue or interest stream is mirrored or sourced if the
+ * source names no consumer. The consumer is created when copying begins and deleted when the copying stream drops that
+ * origin. Thread-safe, but {@link #update} must be called on a single thread.
  */
 public final class SourcingConsumers implements SourceStreams {
     private static final Logger LOG = LoggerFactory.getLogger(SourcingConsumers.class);
@@ -37,7 +38,7 @@ public final class SourcingConsumers implements SourceStreams {
     private final String domain;
     private Streams known = Streams.NONE;
 
-    /** @param domain of this server's store; empty for none */
+    /** @param domain this server's JetStream domain; empty for none */
     public SourcingConsumers(NamedStreams streams, MetaGroup meta, ServerLimits limits, String domain) {
         this.streams = streams;
         this.meta = meta;
@@ -45,7 +46,7 @@ public final class SourcingConsumers implements SourceStreams {
         this.domain = domain;
     }
 
-    /** A copy, and one of its sources. */
+    /** A mirroring or sourcing stream and one of its sources. */
     private record Need(String account, StreamConfig copy, StreamSource source) {}
 
     @Override
@@ -81,7 +82,7 @@ public final class SourcingConsumers implements SourceStreams {
         return SourcingConsumer.of(need.account, domain, need.copy, need.source, origin.consumers());
     }
 
-    /** A consumer that is there keeps its position, and gets the source's subjects. */
+    /** Creates the consumer. An existing one keeps its position and is updated with the source's subjects. */
     private CompletableFuture<DesiredConsumer> put(Need need, StreamAssignment origin, long next) {
         if (origin.config().isBeingRestored()) {
             return CompletableFuture.failedFuture(new IllegalStateException("stream is being restored"));
@@ -125,7 +126,7 @@ public final class SourcingConsumers implements SourceStreams {
         if (reply instanceof MetaReply.Refused refused) {
             throw new IllegalStateException(refused.reason().description());
         }
-        // The copy may have gone while its consumer was made.
+        // The copying stream may have been deleted while its consumer was being created.
         release(need, meta.image());
         return meta.image().stream(origin)
                 .map(stream -> stream.consumers().get(on(stream, need).name()))
@@ -133,8 +134,9 @@ public final class SourcingConsumers implements SourceStreams {
     }
 
     /**
-     * Deletes the consumers of the origins that copies have given up. Every node asks for that, so that it outlives any of them.
-     * A consumer whose copy was never here stays: that may be restored next.
+     * Deletes the consumers of origins that their copying streams have dropped. Every node requests the deletion, so
+     * that it survives the failure of any one node. A consumer whose copying stream never existed here is kept, because
+     * that stream may be restored next.
      */
     public void update(MetaImage image) {
         for (int number : image.streams().since(known)) {
@@ -154,7 +156,7 @@ public final class SourcingConsumers implements SourceStreams {
 
     private void release(Need need, MetaImage image) {
         StreamSource source = need.source;
-        // The imports that led to another account's stream may be gone.
+        // The imports that led to another account's stream may be gone, so check all streams.
         Collection<StreamAssignment> origins = source.external() == null
                 ? image.stream(need.account, source.name()).stream().toList()
                 : image.streams().values();
@@ -188,7 +190,7 @@ public final class SourcingConsumers implements SourceStreams {
                                 .equals(name));
     }
 
-    /** A source whose imports are missing for now may lead to any stream of its name. */
+    /** A source whose imports are currently missing may refer to any stream of that name. */
     private boolean mayLeadTo(StreamAssignment origin, String account, StreamSource source) {
         try {
             return streams.find(account, source).id().equals(origin.id());

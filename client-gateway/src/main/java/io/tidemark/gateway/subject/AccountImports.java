@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What connects accounts, and what renames subjects within them. Immutable.
+ * The imports between accounts and the subject mappings within them. Immutable.
  *
  * @param mappings by account
  */
-public record AccountImports(List<Way> imports, Map<String, SubjectMappings> mappings) {
+public record AccountImports(List<ImportRoute> imports, Map<String, SubjectMappings> mappings) {
     public static final AccountImports NONE = new AccountImports(List.of(), Map.of());
 
     public AccountImports {
@@ -17,6 +17,6 @@ public record AccountImports(List<Way> imports, Map<String, SubjectMappings> map
         mappings = Map.copyOf(mappings);
     }
 
-    /** What is published in the account to these subjects crosses. */
-    public record Way(String account, String subject, SubjectImport subjectImport) {}
+    /** Messages published to {@code subject} in {@code account} are forwarded through the import. */
+    public record ImportRoute(String account, String subject, SubjectImport subjectImport) {}
 }

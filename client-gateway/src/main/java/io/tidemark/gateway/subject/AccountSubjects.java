@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** One account's subject space: its interest, and who wants to know when that changes. Any thread. */
+/** One account's subject space: its interest, and the watchers of changes to that interest. Any thread. */
 final class AccountSubjects {
     private final String name;
     private final SubjectTree<Interest> interest = new SubjectTree<>();
@@ -22,7 +22,7 @@ final class AccountSubjects {
         this.name = name;
     }
 
-    /** What becomes of subjects that the account's clients publish to. */
+    /** The mappings applied to subjects that the account's clients publish to. */
     SubjectMappings mappings() {
         return mappings;
     }
@@ -39,7 +39,7 @@ final class AccountSubjects {
         return interest;
     }
 
-    /** Calls {@code onChange} when interest in the literal subject comes or goes. */
+    /** Calls {@code onChange} when interest in the literal subject is added or removed. */
     Watch watch(String subject, Runnable onChange) {
         watchers.compute(subject, (key, old) -> {
             List<Runnable> list = old == null ? new CopyOnWriteArrayList<>() : old;
@@ -58,7 +58,9 @@ final class AccountSubjects {
         return () -> ofAll.remove(onChange);
     }
 
-    /** Tells the watchers of every literal subject that {@code subject} covers, and those of all subjects. */
+    /**
+     * Notifies the watchers of every literal subject that {@code subject} matches, and the watchers of all subjects.
+     */
     void changed(String subject, String queue) {
         for (BiConsumer<String, String> watcher : ofAll) {
             watcher.accept(subject, queue);

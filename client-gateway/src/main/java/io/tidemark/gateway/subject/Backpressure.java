@@ -4,26 +4,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What should slow a publisher down. Whoever takes its messages notes it on the publisher's thread, which asks when it has
- * delivered what it had read.
+ * Thread-local backpressure signals. Receivers and links record them on the publisher's thread, which collects them
+ * after delivering the messages from one read.
  */
 public final class Backpressure {
     private static final ThreadLocal<Backpressure> MINE = ThreadLocal.withInitial(Backpressure::new);
 
     private final List<Room> full = new ArrayList<>(1);
     private boolean isSlow;
-    /** Threads that hold no publisher never ask: links that are long gone would stay in their notes. */
+    /**
+     * True once this thread has collected signals. Threads without a publisher never do, and would keep references to
+     * closed links forever.
+     */
     private boolean isAsked;
 
     private Backpressure() {}
 
-    /** Something on the way of messages that can be full. */
+    /** A buffer on the message path that can fill up. */
     public interface Room {
         /** Calls {@code resume} once, on any thread, when there is room again or will never be. */
         void whenRoom(Runnable resume);
     }
 
-    /** Notes that the publisher should stop until there is room. */
+    /** Signals that the publisher should pause until there is room. */
     public static void full(Room room) {
         Backpressure mine = MINE.get();
         if (mine.isAsked && !mine.full.contains(room)) {
@@ -31,12 +34,12 @@ public final class Backpressure {
         }
     }
 
-    /** Notes that a receiver can hardly keep up: the publisher should pause for a moment. */
+    /** Signals that a receiver is falling behind, so the publisher should pause briefly. */
     public static void slow() {
         MINE.get().isSlow = true;
     }
 
-    /** What was full since the last call; before the first one, nothing is noted. */
+    /** Returns and clears the buffers reported full since the last call. Nothing is recorded before the first call. */
     public static List<Room> takeFull() {
         Backpressure mine = MINE.get();
         mine.isAsked = true;
@@ -49,7 +52,7 @@ public final class Backpressure {
         return taken;
     }
 
-    /** True where a receiver was slow since the last call. */
+    /** True if a receiver was reported slow since the last call. */
     public static boolean takeSlow() {
         Backpressure mine = MINE.get();
         boolean taken = mine.isSlow;

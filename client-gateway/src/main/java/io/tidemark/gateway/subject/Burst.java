@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Many messages that one thread sends on their way: whoever is to carry them on is woken once for all of them, or whenever
- * there is enough for a while, and not for the first of them alone.
+ * Batches wake-ups while one thread sends many messages. The connections and links that carry the messages are woken
+ * once at the end, or whenever enough bytes have accumulated, instead of at the first message.
  */
 public final class Burst {
     private static final Logger LOG = LoggerFactory.getLogger(Burst.class);
     private static final int ENOUGH_BYTES = 128 << 10;
-    /** About a quarter of what clients pull at a time, with small messages. */
+    /** About a quarter of a typical pull batch of small messages. */
     private static final int PART_BYTES = 24 << 10;
 
     private static final ThreadLocal<Burst> MINE = ThreadLocal.withInitial(Burst::new);
@@ -24,7 +24,7 @@ public final class Burst {
 
     private Burst() {}
 
-    /** Runs what may send many messages. */
+    /** Runs a task that may send many messages as one burst. */
     public static void of(Runnable sending) {
         Burst burst = MINE.get();
         if (burst.active) {
@@ -41,9 +41,9 @@ public final class Burst {
     }
 
     /**
-     * Wakes the carrier of a message: soon, where the thread is in a burst, else now.
+     * Wakes the connection or link that carries a message: deferred if the thread is in a burst, otherwise at once.
      *
-     * @param waking the same object for all messages of one carrier
+     * @param waking must be the same object for all messages of one connection or link
      */
     public static void wake(Runnable waking, int messageBytes) {
         Burst burst = MINE.get();
@@ -61,8 +61,9 @@ public final class Burst {
     }
 
     /**
-     * Counts what a consumer has delivered, which leaves in small parts. Its client asks for more only once it has some, so with
-     * all in one piece the leader, the link and the client would work in turn, and not side by side.
+     * Counts consumer deliveries, which are flushed in small parts. A client pulls again only after it has received
+     * some messages, so one large flush would make the leader, the link and the client work in turn instead of in
+     * parallel.
      */
     static void delivered(int messageBytes) {
         Burst burst = MINE.get();
@@ -84,7 +85,7 @@ public final class Burst {
             try {
                 waking.run();
             } catch (RuntimeException e) {
-                // One carrier that is closed must not keep the others asleep.
+                // One closed connection must not prevent the others from being woken.
                 LOG.warn("can't wake a connection to flush its messages", e);
             }
         }

@@ -23,12 +23,15 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Brings a message to the subscribers that were found, here and on other nodes: to one member of each queue group. Any thread. */
+/**
+ * Delivers a message to the matched subscribers, local and remote: to every plain subscriber and to one member of each
+ * queue group. Any thread.
+ */
 final class Deliveries {
-    /** How often a message looks for a member of a queue group whose members leave. */
+    /** The maximum number of attempts to find a member of a queue group whose members are unsubscribing. */
     private static final int MAX_ATTEMPTS = 5;
 
-    /** How often it goes from node to node for that. */
+    /** The maximum number of times a message is forwarded between nodes to find a member. */
     private static final int MAX_HOPS = 3;
 
     private final BiFunction<String, String, Match> lookUp;
@@ -36,12 +39,12 @@ final class Deliveries {
     private final IntUnaryOperator random;
     private final Loss losses;
 
-    /** Hears of a message that subscribers were known for and didn't get. */
+    /** Notified of a message that had known subscribers but wasn't delivered. */
     interface Loss {
         void add(String account, String subject, String cause);
     }
 
-    /** {@code lookUp} finds anew who takes an account's subject. */
+    /** {@code lookUp} computes a fresh match for an account and a subject. */
     Deliveries(BiFunction<String, String, Match> lookUp, Supplier<Links> links, IntUnaryOperator random, Loss losses) {
         this.losses = losses;
         this.lookUp = lookUp;
@@ -50,15 +53,15 @@ final class Deliveries {
     }
 
     /**
-     * A message that somebody should take.
+     * A message to deliver.
      *
-     * @param to the subject that was matched; the message may show another one
-     * @param queues the queue groups that get it; null for all
-     * @param origin whose message it is, null for nobody's
-     * @param leaf the {@link Leaf#origin} that it came from; empty for none
-     * @param trace hears where it goes; null where nobody asks
+     * @param to the subject that was matched; the message may carry another one
+     * @param queues the queue groups that receive the message; null for all
+     * @param origin the publishing client; null if there is none
+     * @param leaf the {@link Leaf#origin} that the message came from; empty for none
+     * @param trace records where the message goes; null if it isn't traced
      */
-    record Asked(
+    record DeliveryRequest(
             String account,
             String to,
             Message message,
@@ -66,7 +69,7 @@ final class Deliveries {
             @Nullable Receiver origin,
             String leaf,
             @Nullable MessageTrace trace) {
-        Asked(
+        DeliveryRequest(
                 String account,
                 String to,
                 Message message,
@@ -81,13 +84,16 @@ final class Deliveries {
         }
     }
 
-    /** Delivers to every plain subscriber and to one member of each queue group that is meant. False where nobody got it. */
-    boolean deliver(Asked asked, Match match) {
+    /**
+     * Delivers to every plain subscriber and to one member of each selected queue group. Returns false if no subscriber
+     * received the message.
+     */
+    boolean deliver(DeliveryRequest asked, Match match) {
         boolean delivered = false;
         for (Subscription subscription : match.plain) {
             delivered |= takes(subscription, asked);
         }
-        // By the node's name, or the leaf.
+        // The queue groups to forward to, keyed by node name or leaf.
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
             if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(ReplyForwarder.QUEUE))) {
@@ -117,12 +123,12 @@ final class Deliveries {
         return (!queues.isEmpty() && sendOrOffer(queues, asked, match, 0)) || delivered;
     }
 
-    /** The same, for those who try again. */
+    /** A copy that doesn't count dropped messages, for callers that retry. */
     Deliveries uncounted() {
         return new Deliveries(lookUp, links, random, (account, subject, cause) -> {});
     }
 
-    private boolean sendOrOffer(Map<Object, List<String>> byPlace, Asked asked, Match match, int hops) {
+    private boolean sendOrOffer(Map<Object, List<String>> byPlace, DeliveryRequest asked, Match match, int hops) {
         boolean delivered = false;
         for (Map.Entry<Object, List<String>> place : byPlace.entrySet()) {
             delivered |= sendOrOffer(place.getKey(), asked, match, place.getValue(), hops);
@@ -130,18 +136,18 @@ final class Deliveries {
         return delivered;
     }
 
-    /** Sends the message to a node or leaf; where that refuses, to other members of the queue groups. */
-    private boolean sendOrOffer(Object place, Asked asked, Match match, List<String> queues, int hops) {
+    /** Sends the message to a node or leaf. If that fails, offers it to other members of the queue groups. */
+    private boolean sendOrOffer(Object place, DeliveryRequest asked, Match match, List<String> queues, int hops) {
         return sendTo(place, asked, queues, hops) || offerElsewhere(asked, match, queues, place, hops);
     }
 
-    private boolean sendTo(Object place, Asked asked, List<String> queues, int hops) {
+    private boolean sendTo(Object place, DeliveryRequest asked, List<String> queues, int hops) {
         return place instanceof Leaf leaf
                 ? reaches(leaf, asked, queues)
                 : hops <= MAX_HOPS && send((String) place, asked, false, queues, hops);
     }
 
-    private boolean offerElsewhere(Asked asked, Match match, List<String> queues, Object refusing, int hops) {
+    private boolean offerElsewhere(DeliveryRequest asked, Match match, List<String> queues, Object refusing, int hops) {
         boolean delivered = false;
         for (String name : queues) {
             QueueGroup queue = Objects.requireNonNull(match.queue(name));
@@ -161,18 +167,18 @@ final class Deliveries {
         return delivered;
     }
 
-    /** Whether the queue group has members on a node that no link is up to. */
+    /** Whether the queue group has members on a node whose link is down. */
     private boolean isCutOff(QueueGroup queue) {
         return Arrays.stream(queue.members)
                 .anyMatch(member ->
                         member instanceof RemoteInterest remote && !links.get().isUp(remote.node()));
     }
 
-    private void noMember(Asked asked, String queue) {
+    private void noMember(DeliveryRequest asked, String queue) {
         losses.add(asked.account, asked.to, "no member of queue group " + queue + " can be reached");
     }
 
-    /** Where a member is sent its messages: the name of its node, its leaf, or the subscription itself. */
+    /** The destination of a member's messages: its node's name, its leaf, or the subscription itself. */
     private static Object place(Interest member) {
         return member instanceof RemoteInterest remote
                 ? remote.node()
@@ -188,16 +194,16 @@ final class Deliveries {
         return taken == null ? List.of() : taken;
     }
 
-    private boolean send(String node, Asked asked, boolean plain, List<String> taken, int hops) {
+    private boolean send(String node, DeliveryRequest asked, boolean plain, List<String> taken, int hops) {
         Message message = asked.trace == null
                 ? asked.message
                 : asked.trace.onward(MessageTrace.Connection.ofNode(node), asked.message);
         return links.get().send(node, new Delivery(asked.account, asked.to, plain, taken, hops, message, asked.leaf));
     }
 
-    /** Delivers what another node sent; {@code trace} is null where nobody asks where it goes. */
+    /** Delivers a message from another node. {@code trace} is null if the message isn't traced. */
     void deliver(Delivery delivery, Match match, @Nullable MessageTrace trace) {
-        Asked asked = new Asked(
+        DeliveryRequest asked = new DeliveryRequest(
                 delivery.account(), delivery.to(), delivery.message(), delivery.queues(), null, delivery.leaf(), trace);
         Map<Object, List<String>> onward = delivery.queues().isEmpty() ? Map.of() : new HashMap<>(0);
         for (String name : delivery.queues()) {
@@ -210,10 +216,10 @@ final class Deliveries {
             }
         }
         if (delivery.plain()) {
-            QueueGroup standIns = match.plain.length == 0 ? match.queue(ReplyForwarder.QUEUE) : null;
-            if (standIns != null && standIns.here != null) {
+            QueueGroup replyForwarders = match.plain.length == 0 ? match.queue(ReplyForwarder.QUEUE) : null;
+            if (replyForwarders != null && replyForwarders.here != null) {
                 // The subscriber has left since the other node sent the message.
-                offer(asked, standIns.here, List.of());
+                offer(asked, replyForwarders.here, List.of());
             }
             for (Subscription subscription : match.plain) {
                 takes(subscription, asked);
@@ -227,19 +233,22 @@ final class Deliveries {
         }
     }
 
-    /** As {@link #deliverToOne}, but members here come first: another node has chosen this one for them. */
-    private @Nullable Interest deliverToQueue(Asked asked, Match match, QueueGroup queue) {
+    /** Like {@link #deliverToOne}, but prefers local members, because the sending node chose this node for them. */
+    private @Nullable Interest deliverToQueue(DeliveryRequest asked, Match match, QueueGroup queue) {
         Interest taker = queue.here == null ? null : offer(asked, queue.here, List.of());
         return taker == null ? deliverToOne(asked, match, queue, List.of()) : taker;
     }
 
     /**
-     * Gives the message to one member of the queue group, any that takes it: members may go while it is on its way to them.
+     * Delivers the message to any member of the queue group that accepts it. Retries with a fresh match, because
+     * members may unsubscribe concurrently.
      *
-     * @param refused the nodes and leafs whose members are passed over
-     * @return who took it; another node's members, and those behind a leaf, still have to be sent it; null where there is nobody
+     * @param refused the nodes and leaf nodes whose members are skipped
+     * @return the chosen member, or null if there is none; for a member on another node or a leaf node, the caller must
+     *     still send the message
      */
-    private @Nullable Interest deliverToOne(Asked asked, Match match, QueueGroup queue, List<Object> refused) {
+    private @Nullable Interest deliverToOne(
+            DeliveryRequest asked, Match match, QueueGroup queue, List<Object> refused) {
         QueueGroup group = queue;
         long generation = match.generation;
         for (int attempt = 0; group != null && attempt < MAX_ATTEMPTS; attempt++) {
@@ -254,7 +263,7 @@ final class Deliveries {
         return null;
     }
 
-    private @Nullable Interest offer(Asked asked, QueueGroup queue, List<Object> refused) {
+    private @Nullable Interest offer(DeliveryRequest asked, QueueGroup queue, List<Object> refused) {
         int first = queue.members.length == 1 ? 0 : queue.memberAt(random.applyAsInt(queue.weight));
         for (int i = 0; i < queue.members.length; i++) {
             Interest member = queue.members[(first + i) % queue.members.length];
@@ -265,8 +274,8 @@ final class Deliveries {
         return queue.behindLeafs == null ? null : offer(asked, queue.behindLeafs, refused);
     }
 
-    /** True where a member took it, or where it can be sent to one. */
-    private boolean takes(Interest member, Asked asked) {
+    /** True if a local member accepted the message, or a remote member can be sent to. */
+    private boolean takes(Interest member, DeliveryRequest asked) {
         if (member instanceof Subscription subscription) {
             return takes(subscription, asked);
         } else if (member instanceof RemoteInterest remote) {
@@ -275,7 +284,7 @@ final class Deliveries {
         return member instanceof LeafInterest behind && !behind.leaf().origin().equals(asked.leaf);
     }
 
-    private static boolean reaches(Leaf leaf, Asked asked, List<String> queues) {
+    private static boolean reaches(Leaf leaf, DeliveryRequest asked, List<String> queues) {
         if (leaf.origin().equals(asked.leaf)) {
             return false;
         }
@@ -283,12 +292,12 @@ final class Deliveries {
         return leaf.deliver(asked.to, message, queues);
     }
 
-    private static boolean takes(Subscription subscription, Asked asked) {
+    private static boolean takes(Subscription subscription, DeliveryRequest asked) {
         Receiver receiver = subscription.receiver();
         if (receiver == asked.origin && !receiver.wantsEcho()) {
             return false;
         }
-        // A consumer's message shows the subject that it was stored under.
+        // A consumer delivery carries the subject under which it was stored, so check both subjects.
         if (subscription.isFiltered()
                 && !(receiver.maySee(subscription, asked.to)
                         && receiver.maySee(subscription, asked.message.subject()))) {

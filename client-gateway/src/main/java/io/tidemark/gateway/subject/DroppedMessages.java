@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the messages that subscribers were known for and didn't get, and logs them once a second at most. Any thread. */
+/** Counts messages that had known subscribers but weren't delivered, and logs at most once a second. Any thread. */
 final class DroppedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(DroppedMessages.class);
     private static final long LOG_EVERY_NANOS = 1_000_000_000L;

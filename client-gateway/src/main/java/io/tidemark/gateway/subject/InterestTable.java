@@ -19,11 +19,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The interest of this node's receivers, by account, and what other nodes have to hear of it. Any thread. */
+/**
+ * The interest of all accounts as known to this node. Announces changes in local interest to the other nodes. Any
+ * thread.
+ */
 final class InterestTable {
     private static final long SUBSCRIPTION_BYTES = 700;
 
-    /** A client with fewer subscriptions may use the reserve: it isn't the one that has filled the memory. */
+    /**
+     * A client with fewer subscriptions than this may use the memory reserve, since it isn't the cause of the shortage.
+     */
     private static final int FEW_SUBSCRIPTIONS = 100;
 
     private final Map<String, AccountSubjects> accounts = new ConcurrentHashMap<>();
@@ -31,24 +36,24 @@ final class InterestTable {
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final HeapBudget.Share memory;
 
-    /** They are in every account. Guarded by itself, as is the making of an account. */
+    /** The services, which exist in every account. Guarded by itself; the same lock guards account creation. */
     private final List<Service> services = new ArrayList<>();
 
-    /** Each once, whatever the number of its subjects. */
+    /** Each service once, regardless of its number of subjects. */
     private volatile List<InternalService> distinctServices = List.of();
 
     private volatile Links links = Links.NONE;
 
-    /** {@code memory} is what subscriptions may take. */
+    /** {@code memory} is the budget for subscriptions. */
     InterestTable(HeapBudget.Share memory) {
         this.memory = memory;
     }
 
     private record Service(String subject, InternalService service) {}
 
-    /** From here on other nodes hear of every change. */
-    void links(Links imports) {
-        links = imports;
+    /** Sets the links over which later changes are announced. */
+    void links(Links newLinks) {
+        links = newLinks;
     }
 
     Links links() {
@@ -74,7 +79,7 @@ final class InterestTable {
         account.interest().add(service.subject(), new ServiceInterest(service.service()));
     }
 
-    /** Every account has the service at this subject, which may hold wildcards. */
+    /** Registers the service in every account. The subject may contain wildcards. */
     void addService(String subject, InternalService service) {
         synchronized (services) {
             Service added = new Service(subject, service);
@@ -91,21 +96,24 @@ final class InterestTable {
 
     void subscribe(String account, Subscription subscription) {
         AccountSubjects subjects = account(account);
-        subjects.interest().join(subscription.subject(), subscription);
+        subjects.interest().addMember(subscription.subject(), subscription);
         count(kind(account, subscription), 1);
         subjects.changed(subscription.subject(), subscription.queue());
     }
 
-    /** Nothing happens where the subscription isn't there any more. */
+    /** Does nothing if the subscription was already removed. */
     void unsubscribe(String account, Subscription subscription) {
         AccountSubjects subjects = account(account);
-        if (subjects.interest().leave(subscription.subject(), subscription)) {
+        if (subjects.interest().removeMember(subscription.subject(), subscription)) {
             count(kind(account, subscription), -1);
             subjects.changed(subscription.subject(), subscription.queue());
         }
     }
 
-    /** What a leaf node connection tells of its subscribers: in order, from one thread. A count of 0 ends it. */
+    /**
+     * Records interest received over a leaf node connection. Call in order, from one thread. A count of 0 removes the
+     * interest.
+     */
     void behind(Leaf leaf, String account, String subject, String queue, int count) {
         AccountSubjects subjects = account(account);
         Predicate<Interest> former = other -> other instanceof LeafInterest known
@@ -141,7 +149,7 @@ final class InterestTable {
         }
     }
 
-    /** What another node announced. A count of 0 ends it. */
+    /** Records interest announced by another node. A count of 0 removes the interest. */
     void remote(String node, LocalInterest theirs, int count) {
         if (theirs.queue().equals(Links.Delivery.STREAMS)) {
             remoteStreams(new RemoteStreams(node), theirs, count);
@@ -173,18 +181,18 @@ final class InterestTable {
         subjects.changed(theirs.subject(), "");
     }
 
-    /** Counts subscriptions and their memory, by an estimate that was measured with a million of them. */
+    /** Counts subscriptions and their memory, using an estimate measured with a million subscriptions. */
     private void counted(String subject, int difference) {
         subscriptions.addAndGet(difference);
         memory.add(difference * (SUBSCRIPTION_BYTES + 2L * subject.length()));
     }
 
-    /** How many subscriptions there are in all accounts, here and announced. */
+    /** The number of subscriptions in all accounts, local and remote. */
     int subscriptionCount() {
         return subscriptions.get();
     }
 
-    /** How many subscriptions of this kind this node's clients have. */
+    /** The number of local subscriptions of this kind. */
     int count(LocalInterest kind) {
         return local.getOrDefault(kind, 0);
     }
@@ -193,7 +201,7 @@ final class InterestTable {
         local.keySet().forEach(action);
     }
 
-    /** Whether there is memory for another subscription of a client that has so many. */
+    /** Whether there is memory for another subscription of a client that already has {@code present}. */
     boolean hasRoom(int present) {
         return present < FEW_SUBSCRIPTIONS ? memory.hasReserve() : !memory.isFull();
     }

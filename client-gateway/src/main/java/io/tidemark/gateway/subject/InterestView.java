@@ -7,27 +7,31 @@ import io.tidemark.gateway.subject.interest.RemoteInterest;
 import java.util.function.BiConsumer;
 
 /**
- * What an account listens to, as one of its leaf node connections is told: all but what that one listens to itself. Any thread.
+ * An account's interest as propagated to one leaf node connection: everything except that connection's own interest.
+ * Any thread.
  */
 public final class InterestView {
     private final AccountSubjects account;
     private final StreamSubjects streams;
     private final String except;
 
-    /** Ends without a word. */
+    /** A watcher's registration. Closing it throws no checked exception. */
     public interface Watch extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** {@code except} is the {@link Leaf#origin} that isn't told of its own interest. */
+    /** {@code except} is the {@link Leaf#origin} whose interest is excluded. */
     InterestView(AccountSubjects account, StreamSubjects streams, String except) {
         this.account = account;
         this.streams = streams;
         this.except = except;
     }
 
-    /** How many members the queue group has under exactly this subject; for an empty {@code queue} 1 where anybody listens. */
+    /**
+     * The number of queue group members on exactly this subject. For an empty {@code queue}, 1 if there is any plain
+     * interest.
+     */
     public int count(String subject, String queue) {
         if (queue.isEmpty()) {
             boolean isTaken = account.interest().anyAt(subject, interest -> weight(interest, queue) > 0)
@@ -57,13 +61,15 @@ public final class InterestView {
         return leaf.equals(except) || leaf.startsWith(Leaf.HUB) && except.startsWith(Leaf.HUB);
     }
 
-    /** Shows each subject and queue that somebody may listen to, some of them more than once. */
+    /** Visits each subject and queue that may have interest, possibly more than once. */
     public void each(BiConsumer<String, String> found) {
         account.interest().each((subject, interest) -> found.accept(subject, interest.queue()));
         streams.each(account.name(), subject -> found.accept(subject, ""));
     }
 
-    /** Shows each subject and queue whose {@link #count} may have changed, until it is closed. On any thread. */
+    /**
+     * Reports each subject and queue whose {@link #count} may have changed, on any thread, until the watch is closed.
+     */
     public Watch watch(BiConsumer<String, String> changed) {
         Watch subscriptions = account.watchAll(changed);
         Watch ofStreams = streams.watch(account.name(), subject -> changed.accept(subject, ""));

@@ -4,8 +4,8 @@ import io.tidemark.gateway.subject.interest.Match;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subjects that begin alike, have as many tokens, and are all matched alike: the inboxes below a client's one wildcard, the
- * acks of one consumer. Most of them are used once. Owned by one thread.
+ * Caches one match for all subjects with the same prefix and token count, such as the inboxes under one client's
+ * wildcard or the ack subjects of one consumer. Most such subjects are used only once. Owned by one thread.
  */
 final class PrefixMatchCache {
     private final String family;
@@ -15,8 +15,8 @@ final class PrefixMatchCache {
     private @Nullable Match match;
 
     /**
-     * @param family what their subjects begin with, with the last dot
-     * @param depth how many tokens they have in common
+     * @param family the prefix of the subjects that this cache handles, including the last dot
+     * @param depth the number of leading tokens that subjects must share to share a match
      */
     PrefixMatchCache(String family, int depth) {
         this.family = family;
@@ -31,7 +31,7 @@ final class PrefixMatchCache {
         match = null;
     }
 
-    /** Null where the subject is none of those that were remembered. */
+    /** The cached match; null if it doesn't apply to the subject. */
     @Nullable
     Match find(String subject) {
         return match != null && subject.startsWith(prefix) && tokensFrom(prefix.length(), subject) == tokens
@@ -39,7 +39,7 @@ final class PrefixMatchCache {
                 : null;
     }
 
-    /** Remembers a match, where it holds for subjects beside this one. */
+    /** Caches the match if it doesn't depend on the tokens after the prefix. */
     void remember(RouteCache cache, StreamSubjects streams, String subject, Match found) {
         int from = 0;
         for (int i = 0; i < depth && (from > 0 || i == 0); i++) {
@@ -54,7 +54,7 @@ final class PrefixMatchCache {
         }
     }
 
-    /** -1 where one of them is empty. */
+    /** Counts the tokens from this offset; -1 if one is empty. */
     private static int tokensFrom(int from, String subject) {
         int count = 1;
         int start = from;

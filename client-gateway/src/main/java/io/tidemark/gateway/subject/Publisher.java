@@ -8,26 +8,29 @@ import io.tidemark.gateway.subject.interest.StreamTarget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The sender of a message, and its way to streams and services. Called on the sender's thread; must not block. */
+/** The sender of a message, with its access to streams and services. Called on the sender's thread; must not block. */
 public interface Publisher {
-    /** The sender, which gets its own messages only where it asked for them; null where it can't subscribe. */
+    /**
+     * The sender as a subscriber, which receives its own messages only if echo is on; null if the sender can't
+     * subscribe.
+     */
     default @Nullable Receiver receiver() {
         return null;
     }
 
-    /** Hears where the message goes; null where nobody asks. */
+    /** Records where the message goes; null if it isn't traced. */
     default @Nullable MessageTrace trace() {
         return null;
     }
 
-    /** The {@code Leaf#origin} that the message came from; empty for a client's or the server's own. */
+    /** The {@code Leaf#origin} that the message came from; empty for a message from a client or the server itself. */
     default String leaf() {
         return "";
     }
 
-    /** Gives the account's streams the message. */
+    /** Appends the message to the account's streams. */
     void store(RouteCache account, List<StreamTarget> streams, Message message);
 
-    /** Asks the service on behalf of the account; false where nobody answers. */
+    /** Sends a request to the service on behalf of the account. Returns false if the service won't respond. */
     boolean ask(InternalService service, String account, Message request);
 }

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.subject;
 
-import io.tidemark.gateway.subject.Deliveries.Asked;
+import io.tidemark.gateway.subject.Deliveries.DeliveryRequest;
 import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.gateway.subject.SubjectRouter.Destination;
 import io.tidemark.gateway.subject.interest.Match;
@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The subscribers that a consumer reaches under a subject: in its own account, and in those that import the subject. Any thread. */
+/**
+ * Delivers a consumer's messages to the subscribers of a subject, in the consumer's own account and in accounts that
+ * import the subject. Any thread.
+ */
 final class PushSubscribers {
     private final SubjectRouter router;
     private final Deliveries deliveries;
@@ -26,11 +29,11 @@ final class PushSubscribers {
         this.random = random;
     }
 
-    /** Returns false where nobody got the message. {@code queues} are the queue groups that get it; null for all. */
+    /** Returns false if no subscriber received the message. {@code queues} selects the queue groups; null means all. */
     boolean deliver(String account, String to, @Nullable List<String> queues, Message message) {
         Match match = match(account, to);
-        boolean taken =
-                match.hasSubscribers() && deliveries.deliver(new Asked(account, to, message, queues, null, ""), match);
+        boolean taken = match.hasSubscribers()
+                && deliveries.deliver(new DeliveryRequest(account, to, message, queues, null, ""), match);
         if (match.imports.length == 0) {
             return taken;
         }
@@ -39,18 +42,21 @@ final class PushSubscribers {
                     ? new Message(there.subject(), message.reply(), message.headers(), message.payload())
                     : message;
             taken |= deliveries.deliver(
-                    new Asked(there.account(), there.subject(), shown, queues, null, ""),
+                    new DeliveryRequest(there.account(), there.subject(), shown, queues, null, ""),
                     match(there.account(), there.subject()));
         }
         return taken;
     }
 
-    /** Gives the account's plain subscribers a message that the caller keeps where none takes it: then it isn't lost. */
+    /**
+     * Offers a message to the account's plain subscribers. The caller keeps a refused message, so it isn't counted as
+     * dropped.
+     */
     boolean offer(String account, String to, Message message) {
-        return retries.deliver(new Asked(account, to, message, List.of(), null, ""), match(account, to));
+        return retries.deliver(new DeliveryRequest(account, to, message, List.of(), null, ""), match(account, to));
     }
 
-    /** Whether a member of the queue group listens; any subscriber where {@code queue} is null. */
+    /** Whether the queue group has a member or, if {@code queue} is null, the subject has any subscriber. */
     boolean isPresent(String account, String subject, @Nullable String queue) {
         Match match = match(account, subject);
         return listens(match, queue)
@@ -59,8 +65,8 @@ final class PushSubscribers {
     }
 
     /**
-     * Whether the links to all nodes with subscribers take a consumer's next message, or its only subscriber does. One of
-     * several isn't waited for: it would hold up the others.
+     * Whether a consumer may send its next message: the only subscriber has room, or else the links to all nodes with
+     * subscribers do. One slow subscriber among several is ignored, because it would delay the others.
      */
     boolean hasRoom(String account, String subject) {
         Match match = match(account, subject);
@@ -76,7 +82,7 @@ final class PushSubscribers {
                         .allMatch(there -> hasRoom(match(there.account(), there.subject())));
     }
 
-    /** False where a subscriber is on another node, or may be: in an account that imports the subject. */
+    /** False if a subscriber is on another node, or may be because another account imports the subject. */
     boolean staysHere(String account, String subject) {
         Match match = match(account, subject);
         return match.imports.length == 0 && match.nodes().findAny().isEmpty();
@@ -119,7 +125,7 @@ final class PushSubscribers {
         return importers;
     }
 
-    /** Watches an exported subject in the accounts that import it; imports come and go. */
+    /** Watches an exported subject in the accounts that import it, and follows changes to the imports. */
     private final class ImportersWatch {
         private final Destination exported;
         private final Runnable onChange;

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Listens to the inboxes of a client that moves to another node, and keeps the answers that come until it has subscribed there.
- * It subscribes as a member of {@link #QUEUE}, which gets a message only where the sender's node knows no plain subscriber: so no
- * answer comes twice. Any thread.
+ * Subscribes to the inboxes of a client that is moving to another node, and buffers replies until the client has
+ * subscribed there. It subscribes in the queue group {@link #QUEUE}, which receives a message only if the sender's node
+ * knows no plain subscriber, so no reply is delivered twice. Any thread.
  */
 public final class ReplyForwarder implements Receiver.Forwarding {
     /** The queue group that no client may join. */
     public static final String QUEUE = "_sys_";
 
-    /** About what a kept message takes beside its headers and payload. */
+    /** The approximate memory of a buffered message in addition to its headers and payload. */
     private static final int OVERHEAD_BYTES = 300;
 
     private final SubjectRouter router;
@@ -38,7 +38,7 @@ public final class ReplyForwarder implements Receiver.Forwarding {
         this.memory = memory;
     }
 
-    /** Listens to the inbox, which may hold wildcards. Call it before the client's own subscription is removed. */
+    /** Subscribes to the inbox, which may contain wildcards. Call before the client's own subscription is removed. */
     public void listen(String inbox) {
         Subscription subscription = new Subscription(this, inbox, QUEUE, "", false);
         if (inboxes.putIfAbsent(inbox, subscription) == null) {
@@ -64,7 +64,7 @@ public final class ReplyForwarder implements Receiver.Forwarding {
         return true;
     }
 
-    /** Sends on the answers whose inboxes have a subscriber again. Returns whether none is left. */
+    /** Forwards the replies whose inboxes have a subscriber again. Returns true if none is left. */
     public boolean forward() {
         for (String to : waiting()) {
             if (router.match(router.cacheHere(account), to).hasPlainSubscribers()) {
@@ -74,11 +74,11 @@ public final class ReplyForwarder implements Receiver.Forwarding {
         return waiting().isEmpty();
     }
 
-    /** Keeps the answers from the first one that is refused: the subscriber or its link may have gone again. */
+    /** Stops at the first refused reply and keeps it and the rest: the subscriber or its link may be gone again. */
     private void forward(String to) {
         List<Message> answers = take(to);
         for (int i = 0; i < answers.size(); i++) {
-            if (!router.audience().offer(account, to, answers.get(i))) {
+            if (!router.subscribers().offer(account, to, answers.get(i))) {
                 putBack(to, answers.subList(i, answers.size()));
                 return;
             }
@@ -90,7 +90,7 @@ public final class ReplyForwarder implements Receiver.Forwarding {
         answers.forEach(answer -> memory.add(bytes(answer)));
     }
 
-    /** Stops listening. Returns how many answers haven't reached the client. */
+    /** Unsubscribes. Returns the number of replies that didn't reach the client. */
     public int close() {
         inboxes.values().forEach(subscription -> router.unsubscribe(account, subscription));
         synchronized (this) {

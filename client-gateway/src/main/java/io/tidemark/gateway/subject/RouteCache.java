@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one thread remembers of one account's matches. Owned by the thread. */
+/** One thread's cache of subject matches for one account. Owned by that thread. */
 public final class RouteCache {
     private static final int MAX_SUBJECTS = 8192;
 
-    /** Each match lists its subscribers, and thousands may listen to one wildcard. */
+    /** Limits the cache's size: each match lists its subscribers, and one wildcard may have thousands. */
     private static final int MAX_SUBSCRIBERS = 250_000;
 
     final AccountSubjects account;

@@ -17,25 +17,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which streams take which subjects, as of the newest image: they change all at once, so that a subject that moves from one
- * stream to another always has exactly one. Updated by one thread, read by any.
+ * Maps subjects to the streams that capture them, as of the latest meta image. Updates are atomic, so a subject that
+ * moves between streams always matches exactly one. Updated by one thread, read by any.
  */
 public final class StreamSubjects {
     private static final String ACKS = "$JS.ACK.";
 
     private volatile Map<String, SubjectTree<StreamTarget>> byAccount = new ConcurrentHashMap<>();
     private volatile long generation;
-    /** By account: what its consumers hear. */
+    /** The ack subjects of the streams' consumers, by account. */
     private volatile Map<String, Set<String>> acks = new ConcurrentHashMap<>();
 
     private final Map<String, List<Consumer<String>>> watchers = new ConcurrentHashMap<>();
 
     private volatile BiConsumer<String, String> whenChanged = (account, subject) -> {};
 
-    /** As of the last update. Owned by the writer. */
+    /** The streams as of the last update. Owned by the writer. */
     private Streams known = Streams.NONE;
 
-    /** Takes what the image says. Where only consumers changed, nothing does here. */
+    /** Applies the image. Changes that affect only consumers are ignored. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     public void update(MetaImage image) {
         Streams before = known;
@@ -63,7 +63,7 @@ public final class StreamSubjects {
     }
 
     private void change(@Nullable StreamAssignment before, @Nullable StreamAssignment now) {
-        // First what comes: a subject that the stream keeps always has it.
+        // Add before removing, so that a subject that the stream keeps never goes unmatched.
         if (now != null) {
             add(now, byAccount, acks);
         }
@@ -72,7 +72,7 @@ public final class StreamSubjects {
         }
     }
 
-    /** A subject may have gone from one stream to another. */
+    /** Replaces all trees at once, because a subject may have moved between streams. */
     private void rebuild() {
         Map<String, SubjectTree<StreamTarget>> fresh = new ConcurrentHashMap<>();
         Map<String, Set<String>> freshAcks = new ConcurrentHashMap<>();
@@ -92,7 +92,7 @@ public final class StreamSubjects {
                 .add(acks(target));
     }
 
-    /** Takes away what the stream doesn't take any more. */
+    /** Removes the subjects that the stream no longer captures. */
     private void remove(StreamAssignment old, @Nullable StreamAssignment now) {
         SubjectTree<StreamTarget> tree = byAccount.get(old.account());
         Set<String> kept = now == null ? Set.of() : new HashSet<>(now.config().subjects());
@@ -133,27 +133,30 @@ public final class StreamSubjects {
         }
     }
 
-    /** Where the stream's consumers get their acks. */
+    /** The wildcard for the ack subjects of the stream's consumers. */
     private static String acks(StreamTarget stream) {
         return ACKS + stream.name() + ".>";
     }
 
-    /** Shows the subjects that the account's streams take, and those that their consumers hear. */
+    /** Visits the subjects of the account's streams and the ack subjects of their consumers. */
     void each(String account, Consumer<String> found) {
         each(byAccount.get(account), found);
     }
 
-    /** Shows each account's subjects that streams take; one that several take comes more than once. */
+    /** Visits the stream subjects of all accounts. A subject of several streams is visited more than once. */
     void each(BiConsumer<String, String> found) {
         byAccount.forEach((account, tree) -> tree.each((subject, stream) -> found.accept(account, subject)));
     }
 
-    /** From here on {@code onChange} is called with an account and a subject whenever streams may have begun or ended to take it. */
+    /**
+     * Sets a callback that receives an account and a subject whenever streams may have started or stopped capturing
+     * that subject.
+     */
     void whenChanged(BiConsumer<String, String> onChange) {
         whenChanged = onChange;
     }
 
-    /** True for one of exactly these subjects. */
+    /** True if exactly this subject is a stream's configured subject or its ack wildcard. */
     boolean isTaken(String account, String subject) {
         SubjectTree<StreamTarget> tree = byAccount.get(account);
         if (tree == null) {
@@ -162,13 +165,13 @@ public final class StreamSubjects {
         return tree.holds(subject) || acks.getOrDefault(account, Set.of()).contains(subject);
     }
 
-    /** Calls {@code onChange} with the account's subjects of that kind whenever streams change. */
+    /** Calls {@code onChange} with the subjects and the ack wildcard of each of the account's streams that changes. */
     Watch watch(String account, Consumer<String> onChange) {
         watchers.computeIfAbsent(account, name -> new CopyOnWriteArrayList<>()).add(onChange);
         return () -> watchers.getOrDefault(account, List.of()).remove(onChange);
     }
 
-    /** Rises whenever streams or their configs change. */
+    /** Increases whenever streams or their configs change. */
     long generation() {
         return generation;
     }
@@ -179,7 +182,10 @@ public final class StreamSubjects {
         return tree == null || tree.ignoresTokensFrom(from, subject);
     }
 
-    /** Shows the account's streams that take the literal subject; one with several subjects may come more than once. */
+    /**
+     * Visits the account's streams that capture the literal subject. A stream with several subjects may be visited more
+     * than once.
+     */
     void match(String account, String subject, Consumer<? super StreamTarget> found) {
         SubjectTree<StreamTarget> tree = byAccount.get(account);
         if (tree != null) {

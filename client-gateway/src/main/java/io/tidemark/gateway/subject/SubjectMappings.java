@@ -5,28 +5,31 @@ import io.tidemark.stream.model.subject.SubjectMapper;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 
-/** Other names that an account gives to what its clients publish. Immutable. */
+/** An account's subject mappings, which rewrite the subjects that its clients publish to. Immutable. */
 public final class SubjectMappings {
     public static final SubjectMappings NONE = new SubjectMappings(List.of());
     private static final int WHOLE = 100;
 
     private final List<Mapping> mappings;
 
-    /** The first mapping that fits a subject holds. */
+    /** The first mapping that matches a subject applies. */
     public SubjectMappings(List<Mapping> mappings) {
         this.mappings = List.copyOf(mappings);
     }
 
-    /** What becomes of one pattern's subjects; where the weights don't add up to 100, the others keep their name. */
+    /**
+     * The weighted destinations of one source pattern. If the weights total less than 100, the remaining share keeps
+     * its subject.
+     */
     public record Mapping(String source, List<Destination> destinations) {
         public Mapping {
             destinations = List.copyOf(destinations);
         }
     }
 
-    /** One of the new names; {@code weight} is in percent. */
+    /** One destination of a mapping; {@code weight} is in percent. */
     public record Destination(String subject, SubjectMapper mapper, int weight) {
-        /** Throws {@link IllegalArgumentException} where the subject can't be made from the source. */
+        /** Throws {@link IllegalArgumentException} if the subject can't be derived from the source. */
         public static Destination of(String source, String subject, int weight) {
             return new Destination(subject, SubjectImport.mapper(source, subject), weight);
         }
@@ -40,7 +43,7 @@ public final class SubjectMappings {
         return mappings.isEmpty();
     }
 
-    /** The subject's name from here on; {@code random} gives a number below its argument. */
+    /** Returns the mapped subject. {@code random} returns a number below its argument. */
     public String map(String subject, IntUnaryOperator random) {
         for (Mapping mapping : mappings) {
             if (mapping.destinations().get(0).mapper().matches(subject)) {

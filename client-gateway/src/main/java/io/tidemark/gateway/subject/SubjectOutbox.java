@@ -8,7 +8,7 @@ import io.tidemark.stream.port.Outbox;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The way of streams' leaders to clients. Any thread. */
+/** Sends messages from stream leaders to clients through the subject router. Any thread. */
 public final class SubjectOutbox implements Outbox {
     private final SubjectRouter router;
 
@@ -27,7 +27,7 @@ public final class SubjectOutbox implements Outbox {
             Bytes payload) {
         Message message = new Message(subject, reply, headers, payload);
         if (queue == null && subject.equals(to)) {
-            // A message of the server's own: what a consumer delivers shows the subject that it was stored under.
+            // This is the server's own message: a consumer delivery would carry the subject under which it was stored.
             return router.send(account, message);
         }
         boolean isTaken = router.deliver(account, to, queue, message);
@@ -55,17 +55,17 @@ public final class SubjectOutbox implements Outbox {
 
     @Override
     public boolean hasInterest(String account, String subject, @Nullable String queue) {
-        return router.audience().isPresent(account, subject, queue);
+        return router.subscribers().isPresent(account, subject, queue);
     }
 
     @Override
     public boolean hasRoom(String account, String subject) {
-        return router.audience().hasRoom(account, subject);
+        return router.subscribers().hasRoom(account, subject);
     }
 
     @Override
     public boolean staysHere(String account, String subject) {
-        return router.audience().staysHere(account, subject);
+        return router.subscribers().staysHere(account, subject);
     }
 
     @Override
@@ -78,18 +78,18 @@ public final class SubjectOutbox implements Outbox {
         router.send(account, new Message(subject, "", headers, payload));
     }
 
-    /** True where somebody would get it: a subscriber on any node, or a stream. */
+    /** True if a subscriber on any node, or a stream, would receive a message on the subject. */
     public boolean isTaken(String account, String subject) {
         return match(account, subject).isTaken();
     }
 
-    /** True where somebody, on any node, subscribes to exactly this subject: a wildcard that covers it doesn't count. */
-    public boolean isNamed(String account, String subject) {
-        return router.isNamed(account, subject);
+    /** True if a subscription on any node has exactly this subject. A matching wildcard doesn't count. */
+    public boolean hasExactSubscription(String account, String subject) {
+        return router.hasExactSubscription(account, subject);
     }
 
     @Override
     public AutoCloseable watch(String account, String subject, Runnable onChange) {
-        return router.audience().watch(account, subject, onChange);
+        return router.subscribers().watch(account, subject, onChange);
     }
 }

@@ -2,8 +2,8 @@ package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.AccountImports.Way;
-import io.tidemark.gateway.subject.Deliveries.Asked;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
+import io.tidemark.gateway.subject.Deliveries.DeliveryRequest;
 import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.subject.interest.Links;
@@ -34,7 +34,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings messages to all who take them: subscribers, here and on other nodes, streams, services and other accounts. Any thread.
+ * Routes messages by subject to local and remote subscribers, streams, internal services and other accounts. Any
+ * thread.
  */
 public final class SubjectRouter {
     private static final String SENDER = "Nats-Request-Info";
@@ -43,17 +44,17 @@ public final class SubjectRouter {
     private final StreamSubjects streams;
     private final DroppedMessages losses = new DroppedMessages();
     private final Deliveries deliveries;
-    private final PushSubscribers audience;
+    private final PushSubscribers subscribers;
     private final IntUnaryOperator random;
-    /** By account. What a leader or another node sends goes to one subject many times in a row. */
+    /** Each thread's caches, by account. Leaders and other nodes send to the same subject many times in a row. */
     private final ThreadLocal<Map<String, RouteCache>> caches = ThreadLocal.withInitial(HashMap::new);
 
     private final ImportReplies replies = new ImportReplies(this, System::nanoTime);
     private final Server server = new Server();
-    /** Through more accounts no service is looked for. */
+    /** The longest chain of service imports that is followed. */
     private static final int MAX_IMPORTS = 8;
 
-    /** By owner, which is empty for the configuration. Guarded by this. */
+    /** The imports by owner; the empty owner is the server configuration. Guarded by this. */
     private final Map<String, AccountImports> imports = new HashMap<>();
 
     private volatile Consumer<Json> description = server -> {};
@@ -65,66 +66,68 @@ public final class SubjectRouter {
     private volatile Predicate<Delivery> intoStore = delivery -> true;
 
     /**
-     * A router without subscribers.
+     * Creates a router without subscribers.
      *
-     * @param memory what subscriptions may take
-     * @param random draws from 0 to below its argument
+     * @param memory the budget for subscriptions
+     * @param random returns a number from 0 up to, but excluding, its argument
      */
     public SubjectRouter(StreamSubjects streams, HeapBudget.Share memory, IntUnaryOperator random) {
         this.streams = streams;
         this.random = random;
         this.interest = new InterestTable(memory);
         this.deliveries = new Deliveries(this::match, interest::links, random, losses::add);
-        this.audience = new PushSubscribers(this, deliveries, random);
+        this.subscribers = new PushSubscribers(this, deliveries, random);
         streams.whenChanged((account, subject) -> {
             accountUsed.accept(account);
             interest.links().streamsChanged(ofStreams(account, subject));
         });
     }
 
-    /** From here on other nodes are reached. They hear of every change from then on. */
-    public void links(Links imports) {
-        interest.links(imports);
+    /** Sets the links to other nodes, over which all later interest changes are announced. */
+    public void links(Links newLinks) {
+        interest.links(newLinks);
     }
 
-    /** From here on what the server itself sends reaches streams: {@code way} takes an account's message for them. */
+    /** Sets how the server's own messages reach streams: {@code way} receives the account and the message. */
     public void streams(BiConsumer<String, Message> way) {
         intoStreams = way;
     }
 
     /**
-     * From here on {@code way} takes what clients of nodes without a store have for streams and services here, and brings it
-     * to {@link #serve}; false where they should slow down.
+     * Sets the handler for messages that nodes without a store relay to local streams and services. {@code way} passes
+     * them to {@link #serve}, and returns false if the publishers should slow down.
      */
     public void relayed(Predicate<Delivery> way) {
         intoStore = way;
     }
 
-    /** {@code listener} hears, again and again, of accounts that have streams, or subscribers on other nodes. */
+    /**
+     * Sets a listener that is called, repeatedly, with accounts that have streams or have subscribers on other nodes.
+     */
     public void whenAccountUsed(Consumer<String> listener) {
         accountUsed = listener;
     }
 
-    /** The same for the ways that the configuration names. */
+    /** Replaces the imports and mappings from the server configuration. */
     public void imports(AccountImports changed) {
         imports("", changed);
     }
 
     /**
-     * From here on these are the ways between accounts and the names of subjects that belong to {@code owner}; others that it
-     * had are gone. What stays is never away meanwhile: messages are on their way.
+     * Replaces the imports and mappings of {@code owner}. Unchanged ones stay in place throughout, because messages are
+     * in flight.
      */
     public synchronized void imports(String owner, AccountImports changed) {
         AccountImports former = Objects.requireNonNullElse(imports.put(owner, changed), AccountImports.NONE);
-        Set<Way> before = new HashSet<>(former.imports());
-        Set<Way> now = new LinkedHashSet<>(changed.imports());
-        for (Way way : before) {
+        Set<ImportRoute> before = new HashSet<>(former.imports());
+        Set<ImportRoute> now = new LinkedHashSet<>(changed.imports());
+        for (ImportRoute way : before) {
             if (!now.contains(way)) {
                 account(way.account()).interest().remove(way.subject(), way.subjectImport()::equals);
                 account(way.account()).changed(way.subject(), "");
             }
         }
-        for (Way way : now) {
+        for (ImportRoute way : now) {
             if (!before.contains(way)) {
                 account(way.account()).interest().add(way.subject(), way.subjectImport());
                 if (way.subjectImport().answers() != null) {
@@ -141,10 +144,10 @@ public final class SubjectRouter {
         changed.mappings().forEach((account, mappings) -> account(account).mappings(mappings));
     }
 
-    /** Where a request arrives, and under which subject. */
+    /** The account and subject at which a request arrives. */
     public record Destination(String account, String subject) {}
 
-    /** Follows a request from account to account, as far as services are imported. */
+    /** Follows a request through service imports to its final account and subject. */
     public Destination destination(String account, String subject) {
         Destination end = new Destination(account, subject);
         for (int i = 0; i < MAX_IMPORTS; i++) {
@@ -164,12 +167,12 @@ public final class SubjectRouter {
         return end;
     }
 
-    /** Gives requests to the subject, which may hold wildcards, to the service: in every account. */
+    /** Registers the service in every account. The subject may contain wildcards. */
     public void addService(String subject, InternalService service) {
         interest.addService(subject, service);
     }
 
-    /** On the event loop, after a burst of reads that brought something for a service. */
+    /** Call on the event loop after a burst of reads that included a request for a service. */
     public void burstEnded(int loop) {
         interest.services().forEach(service -> service.burstEnded(loop));
     }
@@ -183,44 +186,51 @@ public final class SubjectRouter {
         return new RouteCache(account(account));
     }
 
-    /** How many subscriptions there are in all accounts, here and announced. */
+    /** The number of subscriptions in all accounts, local and remote. */
     public int subscriptionCount() {
         return interest.subscriptionCount();
     }
 
-    /** On the loop of the subscription's session. */
+    /** Call on the event loop of the subscription's session. */
     public void subscribe(String account, Subscription subscription) {
         interest.subscribe(account, subscription);
     }
 
-    /** On the loop of the subscription's session. Nothing happens where it isn't there any more. */
+    /** Call on the event loop of the subscription's session. Does nothing if the subscription was already removed. */
     public void unsubscribe(String account, Subscription subscription) {
         interest.unsubscribe(account, subscription);
     }
 
-    /** What another node announced. A count of 0 ends it. */
+    /** Records interest announced by another node. A count of 0 removes the interest. */
     public void remoteInterest(String node, LocalInterest theirs, int count) {
         accountUsed.accept(theirs.account());
         interest.remote(node, theirs, count);
     }
 
-    /** What a leaf node connection tells of its subscribers: in order, from one thread. A count of 0 ends it. */
-    public void interestBehind(Leaf leaf, String account, String subject, String queue, int count) {
+    /**
+     * Records interest received over a leaf node connection. Call in order, from one thread. A count of 0 removes the
+     * interest.
+     */
+    public void leafInterest(Leaf leaf, String account, String subject, String queue, int count) {
         interest.behind(leaf, account, subject, queue, count);
     }
 
-    /** What the account listens to, but for what the leafs of that {@link Leaf#origin} do. */
+    /** The account's interest, excluding that of leaf nodes with this {@link Leaf#origin}. */
     public InterestView interestOf(String account, String exceptLeaf) {
         return new InterestView(account(account), streams, exceptLeaf);
     }
 
-    /** Delivers to subscribers alone what a consumer behind a leaf sends: it shows another subject than it is sent to. */
+    /**
+     * Delivers a message from a consumer on a leaf node to subscribers only. The message's subject differs from {@code
+     * to}.
+     */
     public boolean deliver(RouteCache cache, String to, Message message, List<String> queues, String leaf) {
-        return deliveries.deliver(new Asked(cache.account(), to, message, queues, null, leaf), match(cache, to));
+        return deliveries.deliver(
+                new DeliveryRequest(cache.account(), to, message, queues, null, leaf), match(cache, to));
     }
 
     /**
-     * How many subscriptions of this kind this node's clients have. Streams count as one under each subject that they take: see
+     * The number of local subscriptions of this kind. Streams count as one under each subject that they capture: see
      * {@link #eachStreamSubject}.
      */
     public int count(LocalInterest kind) {
@@ -230,7 +240,10 @@ public final class SubjectRouter {
         return interest.count(kind);
     }
 
-    /** Shows the account's subscriptions on this node that overlap the valid pattern, without reading the others. */
+    /**
+     * Visits the account's local subscriptions that overlap the pattern, without scanning the others. The pattern must
+     * be valid.
+     */
     public void eachSubscription(String account, String pattern, Consumer<Subscription> action) {
         account(account).interest().overlapping(pattern, found -> {
             if (found instanceof Subscription subscription) {
@@ -239,17 +252,17 @@ public final class SubjectRouter {
         });
     }
 
-    /** The other names that the account gives to subjects. */
+    /** The account's subject mappings. */
     public List<SubjectMappings.Mapping> mappings(String account) {
         return account(account).mappings().all();
     }
 
-    /** Shows what this node's clients subscribe to. */
+    /** Visits this node's local interest. */
     public void eachLocalInterest(Consumer<LocalInterest> action) {
         interest.eachLocal(action);
     }
 
-    /** Shows which subjects streams take here, in the form in which nodes without a store hear of them. */
+    /** Visits the subjects that streams capture, in the form announced to nodes without a store. */
     public void eachStreamSubject(Consumer<LocalInterest> action) {
         streams.each((account, subject) -> action.accept(ofStreams(account, subject)));
     }
@@ -258,27 +271,30 @@ public final class SubjectRouter {
         return new LocalInterest(account, subject, Delivery.STREAMS);
     }
 
-    /** Whether there is memory for another subscription of a client that has so many. */
+    /** Whether there is memory for another subscription of a client that already has {@code present}. */
     public boolean hasRoom(int present) {
         return interest.hasRoom(present);
     }
 
-    /** How many messages subscribers were known for and didn't get. */
+    /** The number of messages that had known subscribers but weren't delivered. */
     public long undelivered() {
         return losses.total();
     }
 
-    /** Writes which server this is, for who traces a message. Before anybody comes in. */
+    /** Sets the writer of this server's description in message trace events. Call before clients connect. */
     public void description(Consumer<Json> server) {
         description = server;
     }
 
-    /** From here on what is sent to a bucket by way of this JetStream domain reaches it. Before anybody comes in. */
+    /**
+     * Sets the JetStream domain, so that messages sent to a bucket under the domain's API prefix reach the bucket. Call
+     * before clients connect.
+     */
     public void domain(String name) {
         domainPrefix = name.isEmpty() ? "" : "$JS." + name + ".API.";
     }
 
-    /** The subject that the account has for what its clients publish to this one. */
+    /** Strips the domain prefix from a bucket subject, then applies the account's subject mappings. */
     public String mapped(RouteCache cache, String published) {
         String subject = !domainPrefix.isEmpty() && published.startsWith(domainPrefix + "$")
                 ? published.substring(domainPrefix.length())
@@ -287,7 +303,7 @@ public final class SubjectRouter {
         return mappings.isEmpty() ? subject : mappings.map(subject, random);
     }
 
-    /** The streams that take what is sent to the subject. */
+    /** The streams that capture the subject. */
     public List<StreamTarget> streams(RouteCache cache, String subject) {
         return match(cache, subject).streams();
     }
@@ -307,7 +323,7 @@ public final class SubjectRouter {
         return match(account(account), subject);
     }
 
-    /** The calling thread's own. */
+    /** The calling thread's cache for the account. */
     RouteCache cacheHere(String account) {
         Map<String, RouteCache> mine = caches.get();
         RouteCache cache = mine.get(account);
@@ -318,16 +334,16 @@ public final class SubjectRouter {
         return cache;
     }
 
-    /** Sends a message to all who take its subject. False where nobody does. */
+    /** Publishes a message to all interest in its subject. Returns false if nothing accepted it. */
     public boolean publish(RouteCache cache, Message message, Publisher publisher) {
         return publish(cache, message, null, publisher);
     }
 
-    /** The same; where {@code queues} isn't null, no other queue groups get it. */
+    /** Publishes a message. If {@code queues} isn't null, no other queue groups receive it. */
     public boolean publish(RouteCache cache, Message message, @Nullable List<String> queues, Publisher publisher) {
         Match match = match(cache, message.subject());
         MessageTrace trace = publisher.trace();
-        Asked asked = new Asked(
+        DeliveryRequest asked = new DeliveryRequest(
                 cache.account(), message.subject(), message, queues, publisher.receiver(), publisher.leaf(), trace);
         boolean taken = deliveries.deliver(asked, match);
         if (trace == null) {
@@ -338,7 +354,7 @@ public final class SubjectRouter {
         return trace.isOnly() || process(cache, match, MessageTrace.untraced(message), publisher) || taken;
     }
 
-    /** Gives it to all but subscribers of its own account. */
+    /** Passes the message to streams, imports and the service: to everything except the account's own subscribers. */
     private boolean process(RouteCache cache, Match match, Message message, Publisher publisher) {
         boolean taken = store(cache, match, message, publisher);
         InternalService service = match.service;
@@ -348,7 +364,7 @@ public final class SubjectRouter {
             if (hasCrossed
                     && subjectImport.answers() != null
                     && message.subject().startsWith("$JS.API.")) {
-                // An imported API takes the place of the account's own: the client gets one answer.
+                // An imported API replaces the account's own, so that the client gets only one response.
                 service = null;
             }
         }
@@ -367,7 +383,7 @@ public final class SubjectRouter {
         return match.storeNodes.length > 0 && relay(cache.account(), match.storeNodes, message);
     }
 
-    /** To the first node that can be reached: so messages stay in order. */
+    /** Always uses the first reachable node, so that messages stay in order. */
     private boolean relay(String account, String[] nodes, Message message) {
         for (String node : nodes) {
             if (interest.links().send(node, Delivery.forStreams(account, message))) {
@@ -377,7 +393,7 @@ public final class SubjectRouter {
         return false;
     }
 
-    /** Gives what a client of a node without a store published to the streams or the service that it is for. */
+    /** Passes a message relayed by a node without a store to the streams or the service that it is for. */
     public void serve(RouteCache cache, Delivery delivery, Publisher publisher) {
         Match match = match(cache, delivery.to());
         Message message = delivery.message();
@@ -390,7 +406,10 @@ public final class SubjectRouter {
         }
     }
 
-    /** Brings a message into another account. Only a request, which may be answered, reaches the services there. */
+    /**
+     * Forwards a message through an import into another account. Only a service import reaches the internal services
+     * there.
+     */
     private boolean cross(String from, SubjectImport subjectImport, Message message, Publisher publisher) {
         String subject = subjectImport.mapper().map(message.subject(), random);
         SubjectImport.Answers answers = subjectImport.answers();
@@ -401,7 +420,8 @@ public final class SubjectRouter {
         Match there = match(cache, subject);
         Bytes headers = answers == null ? message.headers() : withSender(from, message.headers());
         Message crossed = new Message(subject, reply, headers, message.payload());
-        boolean taken = deliveries.deliver(new Asked(subjectImport.account(), subject, crossed, null, null, ""), there);
+        boolean taken = deliveries.deliver(
+                new DeliveryRequest(subjectImport.account(), subject, crossed, null, null, ""), there);
         taken |= store(cache, there, crossed, publisher);
         InternalService service = there.service;
         if (service != null && answers != null) {
@@ -410,7 +430,10 @@ public final class SubjectRouter {
         return taken;
     }
 
-    /** Names the sender's account, in the place of what the sender claims: services trust this header. */
+    /**
+     * Sets the header with the sender's account and overwrites any value from the sender, because services trust this
+     * header.
+     */
     private static Bytes withSender(String account, Bytes headers) {
         String sender = Json.object(json -> json.text("acc", account)).utf8();
         Bytes others =
@@ -418,27 +441,27 @@ public final class SubjectRouter {
         return NatsHeaders.append(others, SENDER, sender);
     }
 
-    /** Sends a message of the server's own to all who take it: subscribers, on any node, and streams. */
+    /** Publishes the server's own message to subscribers on all nodes and to streams. */
     public boolean send(RouteCache cache, Message message) {
         return publish(cache, message, server);
     }
 
-    /** The same, from any thread. */
+    /** Publishes the server's own message, using the calling thread's cache. */
     boolean send(String account, Message message) {
         return send(cacheHere(account), message);
     }
 
     /**
-     * Delivers to subscribers alone.
+     * Delivers to subscribers only.
      *
-     * @param to what their subscriptions must match; the message shows another subject
-     * @param onlyQueue the one queue group that gets it; null where all do
+     * @param to the subject that subscriptions must match; the message carries another one
+     * @param onlyQueue the only queue group that receives the message; null for all
      */
     boolean deliver(String account, String to, @Nullable String onlyQueue, Message message) {
-        return audience.deliver(account, to, onlyQueue == null ? null : List.of(onlyQueue), message);
+        return subscribers.deliver(account, to, onlyQueue == null ? null : List.of(onlyQueue), message);
     }
 
-    /** Delivers what another node sent to the cache's account. */
+    /** Delivers a message from another node in the cache's account. */
     public void deliver(RouteCache cache, Delivery delivery) {
         if (!delivery.isForStore()) {
             MessageTrace trace =
@@ -452,7 +475,7 @@ public final class SubjectRouter {
         }
     }
 
-    /** Offers messages for plain subscribers to the one that the subject has; where it has several, to none. */
+    /** Offers a run of messages to the subject's plain subscriber. Does nothing unless there is exactly one. */
     public void deliver(RouteCache cache, String to, MessageRun run) {
         Subscription only = match(cache, to).onlyPlain();
         if (only != null && !only.isFiltered()) {
@@ -460,7 +483,7 @@ public final class SubjectRouter {
         }
     }
 
-    /** The first plain subscription of this receiver to the subject; null where it has none. */
+    /** The receiver's first plain subscription that matches the subject; null if it has none. */
     public @Nullable Subscription ownSubscription(RouteCache cache, String subject, Receiver receiver) {
         for (Subscription subscription : match(cache, subject).plain) {
             if (subscription.receiver() == receiver) {
@@ -470,13 +493,13 @@ public final class SubjectRouter {
         return null;
     }
 
-    /** True where somebody, on any node, subscribes to exactly this subject: a wildcard that covers it doesn't count. */
-    boolean isNamed(String account, String subject) {
+    /** True if a subscription on any node has exactly this subject. A matching wildcard doesn't count. */
+    boolean hasExactSubscription(String account, String subject) {
         return account(account).interest().holds(subject);
     }
 
-    PushSubscribers audience() {
-        return audience;
+    PushSubscribers subscribers() {
+        return subscribers;
     }
 
     Links links() {
@@ -492,7 +515,7 @@ public final class SubjectRouter {
         return interest.account(name);
     }
 
-    /** Sends what the server itself has to say. It asks no services. */
+    /** The publisher of the server's own messages. They never reach internal services. */
     private final class Server implements Publisher {
         @Override
         public void store(RouteCache account, List<StreamTarget> to, Message message) {

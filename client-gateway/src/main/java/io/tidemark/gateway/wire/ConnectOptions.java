@@ -1,9 +1,9 @@
 package io.tidemark.gateway.wire;
 
-/** What a client's CONNECT says; texts are empty where it doesn't say them. */
+/** The options of a client's CONNECT. Omitted strings are empty. */
 public record ConnectOptions(
         Delivery delivery, Credentials credentials, ClientSoftware software, int protocol, boolean accountGiven) {
-    /** Before the first CONNECT. */
+    /** The options in effect before the first CONNECT. */
     public static final ConnectOptions DEFAULT = new ConnectOptions(
             new Delivery(true, true, true, false, false),
             new Credentials("", "", "", "", "", ""),
@@ -11,23 +11,23 @@ public record ConnectOptions(
             0,
             false);
 
-    /** How it wants to be talked to. */
+    /** The client's protocol and delivery options. */
     public record Delivery(boolean verbose, boolean pedantic, boolean echo, boolean headers, boolean noResponders) {}
 
-    /** What the client shows to be let in; empty texts for what it doesn't have. */
+    /** The client's credentials. Omitted ones are empty. */
     public record Credentials(String user, String password, String token, String nkey, String jwt, String signature) {
-        /** The name to show in logs and on pages, without secrets; empty where there is none. */
+        /** The name for logs and monitoring, with secrets redacted; empty if there is none. */
         public String name() {
             return !nkey.isEmpty() ? nkey : !user.isEmpty() ? user : token.isEmpty() ? "" : "[REDACTED]";
         }
 
-        /** Without what is secret. */
+        /** Omits the secrets. */
         @Override
         public String toString() {
             return "Credentials[user=" + user + ", nkey=" + nkey + "]";
         }
     }
 
-    /** What it is. */
+    /** The client's name, and the language and version of its library. */
     public record ClientSoftware(String name, String language, String version) {}
 }

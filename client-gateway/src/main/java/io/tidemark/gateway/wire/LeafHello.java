@@ -3,15 +3,15 @@ package io.tidemark.gateway.wire;
 import java.util.List;
 
 /**
- * What the server on the other side of a leaf node connection says of itself: in CONNECT where it has come, in INFO where this
- * one went there. Texts are empty where it doesn't say them.
+ * The remote server's description of itself on a leaf node connection: from its CONNECT if the connection is inbound,
+ * from its INFO if outbound. Omitted strings are empty.
  *
- * @param isHub it wants this server to be its leaf, although it has come
- * @param language only clients have one
- * @param isAnswered its INFO comes again, behind CONNECT
- * @param isAnswer this is that INFO
- * @param isOfLeafs it has an address for leaf nodes
- * @param denied subjects that it doesn't want
+ * @param isHub the remote wants to be the hub, although it opened the connection
+ * @param language set only by clients
+ * @param infoOnConnect the remote will send a second INFO after CONNECT ({@code info_on_connect})
+ * @param connectInfo this is that second INFO ({@code connect_info})
+ * @param hasLeafUrls the INFO has addresses for leaf nodes ({@code leafnode_urls})
+ * @param denied subjects that the remote doesn't want to receive
  */
 public record LeafHello(
         String server,
@@ -21,9 +21,9 @@ public record LeafHello(
         String language,
         String nonce,
         boolean tlsRequired,
-        boolean isAnswered,
-        boolean isAnswer,
-        boolean isOfLeafs,
+        boolean infoOnConnect,
+        boolean connectInfo,
+        boolean hasLeafUrls,
         List<String> denied,
         Bound bound) {
     public LeafHello {
@@ -31,17 +31,17 @@ public record LeafHello(
     }
 
     /**
-     * The account that the connection belongs to, and what the leaf may do there.
+     * The connection's account and the leaf node's permissions in it.
      *
-     * @param account empty before that is known
-     * @param receives what it may subscribe to
-     * @param sends what it may publish to
+     * @param account empty until it is known
+     * @param receives the subjects that the leaf node may subscribe to
+     * @param sends the subjects that the leaf node may publish to
      */
     public record Bound(String account, Subjects receives, Subjects sends) {
         public static final Bound NONE = new Bound("", Subjects.ALL, Subjects.ALL);
     }
 
-    /** The subjects that may cross the link; both lists are empty where all may. */
+    /** The subjects that may cross the connection. If both lists are empty, all may. */
     public record Subjects(List<String> allow, List<String> deny) {
         public static final Subjects ALL = new Subjects(List.of(), List.of());
 

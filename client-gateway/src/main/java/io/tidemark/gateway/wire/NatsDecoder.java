@@ -8,21 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts client operations out of a connection's bytes, however they are split over reads. What it returns may share the
- * input's array, which must not change any more; what it holds between reads is at most one control line and the part of one payload that has arrived.
+ * Decodes protocol operations from a connection's bytes, however they are split across reads. A result may share the
+ * input's array, which must not be modified afterwards. Between reads, the decoder holds at most one control line and
+ * the received part of one payload.
  *
- * <p>Operations come one at a time, so that the session can change the rules (credentials, headers, payload limit)
- * between two of them. Owned by the session's event loop.
+ * <p>Operations are returned one at a time, so that the session can change the rules (credentials, headers, payload
+ * limit) between two of them. Owned by the session's event loop.
  */
 public final class NatsDecoder {
     private static final int MAX_SIZE_DIGITS = 9;
     private static final int MAX_ARGUMENTS = 4;
-    /** The longest verb with one blank, and the line end. */
+    /** Room for the longest verb, one space and the line ending. */
     private static final int VERB_ROOM = 16;
-    /** How much is set aside for a payload before its bytes arrive. */
+    /** The initial buffer size for an incomplete payload. */
     private static final int FIRST_PAYLOAD_CHUNK = 64 << 10;
 
-    /** How much is set aside for a line of which a piece has arrived. */
+    /** The initial buffer size for an incomplete line. */
     private static final int FIRST_LINE_CHUNK = 256;
 
     private static final byte[] EMPTY = {};
@@ -35,12 +36,14 @@ public final class NatsDecoder {
     private boolean headersAllowed;
     private boolean broken;
 
-    /** What has arrived of a line that isn't complete. */
+    /** The received part of an incomplete line. */
     private byte[] line = EMPTY;
 
     private int lineSize;
 
-    /** The complete line that is being read, without its end: in the input where it came in one piece. */
+    /**
+     * The complete line being parsed, without its ending. This is the input's array if the line arrived in one piece.
+     */
     private byte[] text = EMPTY;
 
     private int textStart;
@@ -57,7 +60,7 @@ public final class NatsDecoder {
     private int frameSize;
     private int lineEndSeen;
 
-    /** For what clients say. */
+    /** Creates a decoder for a client connection. */
     public NatsDecoder(int maxControlLine, long maxPayload) {
         this(Verb.OF_CLIENTS, maxControlLine, maxPayload);
     }
@@ -68,7 +71,7 @@ public final class NatsDecoder {
         this.maxPayload = maxPayload;
     }
 
-    /** For what the server on the other side of a leaf node connection says. */
+    /** Creates a decoder for a leaf node connection. */
     public static NatsDecoder ofLeafs(int maxControlLine, long maxPayload) {
         return new NatsDecoder(Verb.OF_LEAFS, maxControlLine, maxPayload);
     }
@@ -96,9 +99,10 @@ public final class NatsDecoder {
     }
 
     /**
-     * The next operation; null where more bytes are needed. After {@link ClientOp.Malformed} only null.
+     * Returns the next operation, or null if more bytes are needed. Always returns null after {@link
+     * ClientOp.Malformed}.
      *
-     * @param in with an array, from which it is read: all connections' bytes come through here
+     * @param in must be array-backed; the array is read directly, because all connections' input passes through here
      */
     public @Nullable ClientOp decode(ByteBuffer in) {
         if (broken) {
@@ -117,7 +121,7 @@ public final class NatsDecoder {
         return op;
     }
 
-    /** Bytes held for operations that aren't complete. */
+    /** The bytes held for incomplete operations. */
     public int heldBytes() {
         return line.length + frame.length;
     }
@@ -138,7 +142,7 @@ public final class NatsDecoder {
         return readLineInPieces(in, end - start, complete);
     }
 
-    /** {@code available} bytes of the line are there, and its end where it is {@code complete}. */
+    /** The input has {@code available} bytes of the line, followed by the line feed if {@code complete}. */
     private @Nullable ClientOp readLineInPieces(ByteBuffer in, int available, boolean complete) {
         int room = Math.max(0, maxControlLine + VERB_ROOM - lineSize);
         append(in, Math.min(available, room));
@@ -155,7 +159,7 @@ public final class NatsDecoder {
         return early == null ? null : new ClientOp.Malformed(early);
     }
 
-    /** Only PING, PONG and leading blanks of arguments can make a line long without being an error. */
+    /** Only PING, PONG and spaces before the arguments can make a line this long without being an error. */
     private @Nullable ClientOp longLine(ByteBuffer in, int surplus, boolean complete) {
         ProtocolError early = checkStart();
         if (early != null) {
@@ -184,7 +188,7 @@ public final class NatsDecoder {
         lineSize += count;
     }
 
-    /** What is wrong already with the verb of a line that isn't complete. */
+    /** Checks the verb of an incomplete line, to fail early. Returns null if it may still be valid. */
     private @Nullable ProtocolError checkStart() {
         if (lineSize == 0) {
             return null;
@@ -195,7 +199,7 @@ public final class NatsDecoder {
         return Verb.canStart(verbs, line, lineSize) ? null : ProtocolError.UNKNOWN_OPERATION;
     }
 
-    /** Only CONNECT is allowed before. */
+    /** Only CONNECT is allowed while credentials are needed. */
     private boolean lacksCredentials(byte first) {
         return credentialsNeeded && first != 'C' && first != 'c';
     }
@@ -214,7 +218,7 @@ public final class NatsDecoder {
         return at;
     }
 
-    /** The line is that part of {@code bytes}, without its line feed. */
+    /** Parses the line in this range of {@code bytes}, which excludes the line feed. */
     private @Nullable ClientOp operation(byte[] bytes, int start, int end) {
         text = bytes;
         textStart = start;
@@ -269,7 +273,10 @@ public final class NatsDecoder {
                 : payload(subject(), count == sizes + 2 ? argument(1) : "", count, sizes);
     }
 
-    /** The last {@code sizes} of the {@code count} arguments say how long the headers are, where there are any, and all. */
+    /**
+     * The last {@code sizes} of the {@code count} arguments are the header size, if there are headers, and the total
+     * size.
+     */
     private @Nullable ClientOp payload(String subject, String reply, int count, int sizes) {
         int total = size(count - 1);
         int headers = sizes == 2 ? size(count - 2) : 0;
@@ -349,7 +356,7 @@ public final class NatsDecoder {
         return null;
     }
 
-    /** It isn't copied: the message keeps the input's array. */
+    /** Doesn't copy the payload: the message shares the input's array. */
     private ClientOp readWholePayload(ByteBuffer in, PublishLine head) {
         int start = in.arrayOffset() + in.position();
         int end = start + head.total;
@@ -382,13 +389,16 @@ public final class NatsDecoder {
         int count = split(arguments);
         return switch (count) {
             case 1 -> new ClientOp.Unsubscribe(argument(0), 0);
-            // What isn't a number counts as no maximum.
+            // A value that isn't a number counts as no maximum.
             case 2 -> new ClientOp.Unsubscribe(argument(0), Math.max(0, size(1)));
             default -> new ClientOp.Malformed(ProtocolError.BAD_ARGUMENTS);
         };
     }
 
-    /** Finds the arguments from {@code from} on; returns how many: of a client's, more than {@link #MAX_ARGUMENTS} as one more. */
+    /**
+     * Finds the arguments starting at {@code from} and returns their number. For a client, counting stops at one more
+     * than {@link #MAX_ARGUMENTS}.
+     */
     private int split(int from) {
         byte[] bytes = text;
         int end = textEnd;
@@ -421,7 +431,7 @@ public final class NatsDecoder {
         return b == ' ' || b == '\t';
     }
 
-    /** The first argument of what is published: mostly the same as before. */
+    /** The subject of a publish. It is cached, because it usually repeats. */
     private String subject() {
         return subjects.read(text, starts[0], ends[0] - starts[0]);
     }
@@ -430,7 +440,7 @@ public final class NatsDecoder {
         return WireText.read(text, starts[index], ends[index] - starts[index]);
     }
 
-    /** -1 where it isn't a size. */
+    /** Parses an argument as a size; -1 if it is invalid. */
     private int size(int index) {
         int value = 0;
         if (ends[index] - starts[index] > MAX_SIZE_DIGITS) {
@@ -488,7 +498,7 @@ public final class NatsDecoder {
             this.needsBlank = needsBlank;
         }
 
-        /** The verb that the line starts with, null where there is none (yet). */
+        /** The verb that the line starts with; null if there is none, or none yet. */
         static @Nullable Verb of(Verb[] known, byte[] line, int start, int end) {
             for (Verb verb : known) {
                 int next = start + verb.text.length();
@@ -499,7 +509,7 @@ public final class NatsDecoder {
             return null;
         }
 
-        /** True where the line is the beginning of some verb, or begins with one. */
+        /** True if the line is a prefix of a verb or starts with one. */
         static boolean canStart(Verb[] known, byte[] line, int size) {
             for (Verb verb : known) {
                 if (verb.matches(line, 0, Math.min(size, verb.text.length()))) {

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Writes the server's operations straight into what a connection sends next. */
+/** Encodes the server's protocol operations directly into a connection's output buffer. */
 public final class NatsEncoder {
     private static final byte[] MSG = ascii("MSG ");
     private static final byte[] HMSG = ascii("HMSG ");
@@ -21,7 +21,7 @@ public final class NatsEncoder {
     private static final byte[] INFO_END = ascii(" \r\n");
     private static final byte[] LINE_END = ascii("\r\n");
 
-    /** Most messages' sizes, written out. */
+    /** Precomputed decimal strings for the most common message sizes. */
     private static final byte[][] SMALL_SIZES = IntStream.range(0, 1024)
             .mapToObj(size -> ascii(Integer.toString(size)))
             .toArray(byte[][]::new);
@@ -29,10 +29,10 @@ public final class NatsEncoder {
     private NatsEncoder() {}
 
     /**
-     * MSG, or HMSG where there are headers.
+     * Writes MSG, or HMSG if there are headers.
      *
-     * @param subjects of the same owner as {@code out}
-     * @param sid as the client wrote it
+     * @param subjects a subject cache with the same owner as {@code out}
+     * @param sid as the client sent it
      * @param reply empty for none
      */
     public static void message(
@@ -48,7 +48,7 @@ public final class NatsEncoder {
         lineEnd(out);
     }
 
-    /** The same up to the payload, which must follow, and then {@link #lineEnd}. */
+    /** Writes a message up to its payload. The caller must write the payload and then {@link #lineEnd}. */
     public static void messageHead(
             BytesWriter out,
             WireText.Repeated subjects,
@@ -68,7 +68,7 @@ public final class NatsEncoder {
         sizesAndHeaders(out, headers, payloadSize);
     }
 
-    /** MSG or HMSG of the message that the run is at. */
+    /** Writes MSG or HMSG for the run's current message. */
     public static void message(BytesWriter out, MessageRun run, Bytes sid) {
         Bytes reply = run.reply();
         Bytes headers = run.headers();
@@ -94,9 +94,10 @@ public final class NatsEncoder {
     }
 
     /**
-     * A message for a leaf node connection.
+     * Writes a message for a leaf node connection.
      *
-     * @param queues queue groups of which one member each gets it, beside the plain subscribers
+     * @param queues the queue groups in which one member each receives the message, in addition to the plain
+     *     subscribers
      */
     public static void leafMessage(
             BytesWriter out, String subject, String reply, List<String> queues, Bytes headers, Bytes payload) {
@@ -124,7 +125,10 @@ public final class NatsEncoder {
         lineEnd(out);
     }
 
-    /** Tells a leaf node connection how many members a queue group has here; for an empty {@code queue} whether anybody listens. */
+    /**
+     * Writes LS+ or LS- for a leaf node connection: a queue group's local member count or, for an empty {@code queue},
+     * whether there is any interest.
+     */
     public static void interest(BytesWriter out, String subject, String queue, int count) {
         constant(out, count > 0 ? LEAF_SUBSCRIBE : LEAF_UNSUBSCRIBE);
         WireText.write(out, subject);

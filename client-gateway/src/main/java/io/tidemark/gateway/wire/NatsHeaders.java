@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A raw header block: {@code NATS/1.0[ status[ description]]}, lines of {@code Key: value}, an empty line. It is looked
- * into where it lies and never taken apart.
+ * Operations on a raw header block: {@code NATS/1.0[ status[ description]]}, lines of {@code Key: value}, and an empty
+ * line. Lookups scan the block in place instead of parsing it.
  */
 public final class NatsHeaders {
     private static final byte[] VERSION = "NATS/1.0".getBytes(StandardCharsets.US_ASCII);
@@ -20,7 +20,7 @@ public final class NatsHeaders {
 
     private NatsHeaders() {}
 
-    /** The first value under exactly this key, leading blanks cut. */
+    /** The first value of exactly this key, without leading spaces. */
     public static Optional<String> find(Bytes block, String key) {
         byte[] name = key.getBytes(StandardCharsets.UTF_8);
         for (int at = nextLine(block, 0); at < block.size(); at = nextLine(block, at)) {
@@ -32,7 +32,7 @@ public final class NatsHeaders {
         return Optional.empty();
     }
 
-    /** The block with one more line at its end; a new block where there was none. */
+    /** Returns the block with one header appended, or a new block if there was none. */
     public static Bytes append(Bytes block, String key, String value) {
         String line = key + ": " + value + "\r\n\r\n";
         if (block.size() < VERSION.length + 2 * LINE_END.length) {
@@ -54,7 +54,7 @@ public final class NatsHeaders {
         return Bytes.utf8(text.append("\r\n").toString());
     }
 
-    /** The block as a stream keeps it: without a status; empty where nothing else was in it. */
+    /** The block as a stream stores it, without a status; empty if it contained nothing else. */
     public static Bytes withoutStatus(Bytes block) {
         int second = nextLine(block, 0);
         if (!matches(block, 0, VERSION) || second == VERSION.length + LINE_END.length) {
@@ -66,7 +66,7 @@ public final class NatsHeaders {
                 : Bytes.utf8("NATS/1.0\r\n").concat(rest);
     }
 
-    /** All values by key, in the order in which they came. */
+    /** All values by key, in their original order. */
     public static Map<String, List<String>> all(Bytes block) {
         Map<String, List<String>> all = new LinkedHashMap<>();
         for (int at = nextLine(block, 0); at < block.size(); at = nextLine(block, at)) {
@@ -79,7 +79,7 @@ public final class NatsHeaders {
         return all;
     }
 
-    /** The block without the lines of these keys; empty where nothing else was in it. */
+    /** The block without the headers with these keys; empty if no other header remains. */
     public static Bytes without(Bytes block, Set<String> keys) {
         int first = nextLine(block, 0);
         BytesWriter rest = new BytesWriter(block.size()).bytes(block.slice(0, first));
@@ -93,7 +93,7 @@ public final class NatsHeaders {
         return rest.size() <= first + LINE_END.length ? Bytes.EMPTY : rest.toBytes();
     }
 
-    /** The header name of the line at {@code from}; empty where it has none. */
+    /** The header name of the line at {@code from}; empty if the line has none. */
     private static String key(Bytes block, int from) {
         int end = from;
         while (end < block.size() && block.at(end) != ':' && block.at(end) != '\r') {
@@ -116,7 +116,7 @@ public final class NatsHeaders {
         return block.slice(start, end).utf8();
     }
 
-    /** Where the line after the one at {@code from} begins; the size where there is none. */
+    /** The offset of the line after the one at {@code from}; the block's size if there is none. */
     private static int nextLine(Bytes block, int from) {
         for (int at = from; at + 1 < block.size(); at++) {
             if (block.at(at) == '\r' && block.at(at + 1) == '\n') {

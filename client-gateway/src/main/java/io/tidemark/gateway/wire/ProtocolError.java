@@ -1,15 +1,15 @@
 package io.tidemark.gateway.wire;
 
-/** What the bytes of a connection can have wrong. All of them end it; some say why. */
+/** Protocol errors in a connection's input. All of them close the connection; some send -ERR first. */
 public enum ProtocolError {
     UNKNOWN_OPERATION("Unknown Protocol Operation", "Parse Error"),
-    /** Anything but CONNECT where credentials are needed first. */
+    /** An operation other than CONNECT while credentials are required. */
     AUTHORIZATION_VIOLATION("Authorization Violation", "Authentication Failure"),
     CONTROL_LINE_TOO_LONG("maximum control line exceeded", "Maximum Control Line Exceeded"),
     PAYLOAD_TOO_LARGE("Maximum Payload Violation", "Maximum Message Payload Exceeded"),
-    /** Wrong number of arguments, a size that is none. */
+    /** A wrong number of arguments or an invalid size. */
     BAD_ARGUMENTS("", "Protocol Violation"),
-    /** Headers from a client that didn't say it knows them. */
+    /** Headers from a client that didn't declare support for them. */
     HEADERS_NOT_SUPPORTED("", "Message Header Violation"),
     /** The client sent an error. */
     CLIENT_ERROR("", "Protocol Violation");
@@ -22,7 +22,7 @@ public enum ProtocolError {
         this.reason = reason;
     }
 
-    /** What {@code -ERR} says; empty where the connection closes silently. */
+    /** The text of {@code -ERR}; empty if the connection closes silently. */
     public String text() {
         return text;
     }

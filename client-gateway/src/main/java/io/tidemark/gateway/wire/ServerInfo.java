@@ -3,71 +3,71 @@ package io.tidemark.gateway.wire;
 import java.util.List;
 
 /**
- * What INFO says. Empty texts and lists are left out, and so are false flags and a zero client id.
+ * The content of INFO. Empty strings and lists, false flags and a zero client ID are omitted.
  *
  * @param maxPayload -1 for unlimited
  */
 public record ServerInfo(
         Identity identity, Listening listening, Security security, long maxPayload, Client client, Cluster cluster) {
-    /** The API level that is offered. */
+    /** The JetStream API level that the server offers. */
     public static final int API_LEVEL = 5;
 
-    /** Which server this is. */
+    /** The server's identity and version. */
     public record Identity(String serverId, String serverName, String version, String commit, String runtime) {}
 
-    /** Where it listens. */
+    /** The server's advertised address. */
     public record Listening(String host, int port) {}
 
-    /** What it asks of clients. */
+    /** The authentication and transport requirements for clients. */
     public record Security(boolean authRequired, Transport transport, String nonce, String xkey) {}
 
-    /** What it asks of connections: {@code tlsAvailable} where clients choose. */
+    /** The TLS requirements. {@code tlsAvailable} is true if TLS is optional. */
     public record Transport(boolean tlsRequired, boolean tlsVerify, boolean tlsAvailable) {
         public static final Transport PLAIN = new Transport(false, false, false);
     }
 
     /**
-     * What it says to this client alone.
+     * The fields specific to one client.
      *
-     * @param connectInfo in the one INFO that follows the first PING; only there the account is shown
+     * @param connectInfo true in the one INFO that follows the first PING; only that INFO includes the account
      */
     public record Client(long id, String address, boolean connectInfo, String account, boolean systemAccount) {}
 
-    /** What it belongs to. */
+    /** The server's cluster and JetStream domain, and its state in them. */
     public record Cluster(String name, String domain, List<String> connectUrls, boolean jetStream, boolean lameDuck) {
         public Cluster {
             connectUrls = List.copyOf(connectUrls);
         }
 
-        /** The same with other addresses. */
+        /** Returns a copy with other addresses. */
         public Cluster withUrls(List<String> urls) {
             return new Cluster(name, domain, urls, jetStream, lameDuck);
         }
     }
 
-    /** The same for this client. */
+    /** Returns a copy for this client. */
     public ServerInfo forClient(Client receiver) {
         return new ServerInfo(identity, listening, security, maxPayload, receiver, cluster);
     }
 
-    /** The same for a connection that came in there, and has the nonce to sign; empty for none. */
+    /** Returns a copy for a connection at this listener. {@code nonce} is for the client to sign; empty for none. */
     public ServerInfo through(Listening place, Transport transport, String nonce) {
         Security here = new Security(security.authRequired(), transport, nonce, security.xkey());
         return new ServerInfo(identity, place, here, maxPayload, client, cluster);
     }
 
-    /** The same with these rules. */
+    /** Returns a copy with this authentication requirement and payload limit. */
     public ServerInfo with(boolean authRequired, long payload) {
         Security here = new Security(authRequired, security.transport(), security.nonce(), security.xkey());
         return new ServerInfo(identity, listening, here, payload, client, cluster);
     }
 
-    /** The same in another state of the cluster. */
+    /** Returns a copy with this cluster state. */
     public ServerInfo in(Cluster state) {
         return new ServerInfo(identity, listening, security, maxPayload, client, state);
     }
 
-    /** The same, listening there. */
+    /** Returns a copy with this advertised address. */
     public ServerInfo at(Listening place) {
         return new ServerInfo(identity, place, security, maxPayload, client, cluster);
     }

@@ -6,38 +6,38 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Subjects, queues and sids between a connection's bytes and text. They are UTF-8 by custom only: a byte that isn't becomes
- * one of 128 private characters, and that byte again when it is written. So they come out as they came in, wherever the text
- * was meanwhile.
+ * Converts subjects, queue names and SIDs between wire bytes and strings without loss. They are UTF-8 only by
+ * convention: each invalid byte is decoded to one of 128 private-use characters and encoded back to the same byte. The
+ * original bytes therefore survive any handling as a string.
  */
 public final class WireText {
-    /** Stands for byte 0; those of 0x80 to 0xff are in use. */
+    /** The base of the escape range: a byte from 0x80 to 0xff maps to this character plus its value. */
     private static final char ESCAPE = '\uf700';
 
     private static final char REPLACEMENT = '\ufffd';
 
     private WireText() {}
 
-    /** The text of these bytes. */
+    /** Decodes the bytes. */
     public static String of(Bytes bytes) {
         return read(bytes.array(), bytes.offset(), bytes.size());
     }
 
-    /** The bytes that the text was read from. */
+    /** Encodes the text to its original bytes. */
     public static Bytes bytes(String text) {
         BytesWriter out = new BytesWriter(text.length());
         write(out, text);
         return out.toBytes();
     }
 
-    /** The text of a part of an array. */
+    /** Decodes a range of an array. */
     static String read(byte[] bytes, int from, int size) {
         String text = new String(bytes, from, size, StandardCharsets.UTF_8);
         boolean isPlain = text.indexOf(REPLACEMENT) < 0 && (text.length() == size || !hasEscapes(text));
         return isPlain ? text : readEscaping(bytes, from, from + size);
     }
 
-    /** Writes the bytes that the text was read from. */
+    /** Writes the text's original bytes. */
     public static void write(BytesWriter out, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length == text.length() || !hasEscapes(text)) {
@@ -54,7 +54,9 @@ public final class WireText {
         out.utf8(text.substring(start));
     }
 
-    /** Texts that mostly come again: one that does so in a row is converted once. One owner at a time. */
+    /**
+     * Caches the last conversion, so that a string that repeats consecutively is converted once. One owner at a time.
+     */
     public static final class Repeated {
         private String text = "";
         private byte[] bytes = {};
@@ -97,7 +99,7 @@ public final class WireText {
         return Arrays.equals(again, 0, again.length, bytes, at, at + length);
     }
 
-    /** How many bytes a character has that begins so. */
+    /** The length of the UTF-8 sequence with this lead byte. */
     private static int sequenceLength(byte first) {
         int lead = first & 0xff;
         return lead < 0xc0 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;

@@ -1,7 +1,8 @@
 /**
- * The client protocol's bytes: {@link io.tidemark.gateway.wire.NatsDecoder} cuts a client's operations out of what it
- * sends, {@link io.tidemark.gateway.wire.NatsEncoder} writes the server's, {@link
- * io.tidemark.gateway.wire.NatsHeaders} knows the header block. No state of a session and no subject matching here.
+ * The NATS wire protocol: {@link io.tidemark.gateway.wire.NatsDecoder} decodes the operations that clients and leaf
+ * nodes send, {@link io.tidemark.gateway.wire.NatsEncoder} encodes the server's, and {@link
+ * io.tidemark.gateway.wire.NatsHeaders} handles header blocks. This package has no session state and no subject
+ * matching.
  */
 @NullMarked
 package io.tidemark.gateway.wire;

@@ -18,19 +18,19 @@ class AddressRangeTest {
         "2001:db8::/32, 2001:db8:1::1, true",
         "2001:db8::/32, 2001:db9::1, false"
     })
-    void itHoldsWhatBeginsLikeIt(String range, String address, boolean isIn) {
+    void aRangeContainsTheAddressesWithItsPrefix(String range, String address, boolean isIn) {
         assertThat(AddressRange.parse(range).orElseThrow().contains(address)).isEqualTo(isIn);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"999.1.1.1/8", "1.2.3/8", "010.0.0.0/8", "localhost/8", "10.0.0.0", "10.0.0.0/33", "1::2::3/8"})
-    void whatIsNoAddressIsNoRange(String text) {
+    void anInvalidRangeIsNotParsed(String text) {
         assertThat(AddressRange.parse(text)).isEmpty();
     }
 
     @Test
-    void aNameIsNowhere() {
+    void anInvalidAddressIsInNoRange() {
         assertThat(AddressRange.parse("0.0.0.0/0").orElseThrow().contains("256.0.0.1"))
                 .isFalse();
     }

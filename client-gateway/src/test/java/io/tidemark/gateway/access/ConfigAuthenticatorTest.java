@@ -38,7 +38,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void aUserMayBeKeptToSomeConnections() {
+    void aUserMayBeRestrictedToSomeConnectionTypes() {
         AuthConfig config = AuthConfig.of(Map.of("alice", new Login("p", ALICE, Set.of(ConnectionType.WEBSOCKET))));
         Authenticator authenticator = new ConfigAuthenticator(config, passwords);
 
@@ -49,7 +49,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void whereOnlyTheSystemAccountHasUsersOthersNeedNoCredentials() {
+    void noCredentialsAreNeededIfOnlyTheSystemAccountHasUsers() {
         AuthConfig config =
                 new AuthConfig(Map.of("s", new Login("p", SYSTEM)), Map.of(), "", "", "$SYS", true, Map.of());
 
@@ -60,7 +60,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void aHashIsComputedOnceForEachRightPassword() {
+    void aHashIsComputedOnceForEachCorrectPassword() {
         String hash = BCrypt.withDefaults().hashToString(8, "right".toCharArray());
         AuthConfig config = AuthConfig.of(Map.of("alice", new Login(hash, ALICE)));
 
@@ -72,7 +72,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void whoHasGoneIsNotJudged() {
+    void aCancelledPasswordCheckIsSkipped() {
         String slow = BCrypt.withDefaults().hashToString(10, "right".toCharArray());
         List<Boolean> compared = new ArrayList<>();
         List<CompletableFuture<Boolean>> checks = new ArrayList<>();
@@ -96,7 +96,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void theUserWithoutCredentialsIsKeptToItsConnectionsToo() {
+    void theNoAuthUserIsAlsoRestrictedToItsConnectionTypes() {
         AuthConfig config = AuthConfig.of(Map.of("alice", new Login("p", ALICE, Set.of(ConnectionType.WEBSOCKET))))
                 .withNoAuthUser("alice");
         Authenticator users = new ConfigAuthenticator(config, passwords);
@@ -107,7 +107,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void aKeyGetsInBySigningTheNonce() {
+    void anNkeyUserAuthenticatesBySigningTheNonce() {
         SigningKey key = SigningKey.of(Nkeys.Kind.USER);
         AuthConfig config = new AuthConfig(
                 Map.of(), Map.of(key.publicKey(), new Login("", ALICE)), "", "", "$SYS", false, Map.of());
@@ -124,7 +124,7 @@ class ConfigAuthenticatorTest {
     }
 
     @Test
-    void aJwtOrKeyThatNobodyAsksForCountsAsNoCredentials() {
+    void anUnexpectedJwtOrNkeyCountsAsNoCredentials() {
         AuthConfig config =
                 AuthConfig.of(Map.of("alice", new Login("p", ALICE))).withNoAuthUser("alice");
 

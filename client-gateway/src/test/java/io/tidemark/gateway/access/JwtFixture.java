@@ -31,7 +31,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An operator, an account with a user and an import, and the exporting account. A test changes their JWTs and reads the outcome. */
+/**
+ * JWTs for an operator, an account with a user and an import, and the exporting account. A test modifies the claims and
+ * reads the outcome.
+ */
 public final class JwtFixture {
     private static final long NOW = FakeAuthService.NOW;
     private static final String NONCE = "nonce";
@@ -45,7 +48,7 @@ public final class JwtFixture {
             "STRANGER", SigningKey.of(Nkeys.Kind.ACCOUNT),
             "USER", SigningKey.of(Nkeys.Kind.USER));
 
-    /** By type of JWT, or {@code import} or {@code export}: JSON that is merged into it. Quotes may be single ones. */
+    /** JSON to merge into the claims, by JWT type or {@code import} or {@code export}. Single quotes are allowed. */
     private final Map<String, String> changes;
 
     public JwtFixture(Map<String, String> changes) {
@@ -83,7 +86,7 @@ public final class JwtFixture {
         return wrapped.substring("{\"\":".length(), wrapped.length() - 1);
     }
 
-    /** @param what the name of the change that applies */
+    /** @param what the key of the entry in {@code changes} to apply */
     private String jwt(String what, String issuer, String subject, String type, String nats) {
         String body = changed(
                 what,
@@ -113,7 +116,7 @@ public final class JwtFixture {
                 ",'signing_keys':['$KEY'],'limits':" + LIMITS + ",'imports':[" + wanted + "]");
     }
 
-    /** What a node makes of the JWTs, as text. */
+    /** The result of a node loading the JWTs and authenticating the user, as text. */
     public String outcome() {
         TrustedOperators operators;
         try {
@@ -169,7 +172,7 @@ public final class JwtFixture {
 
     private static String imports(JwtAccounts accounts) {
         Map<String, AccountImports> imports = new ConcurrentHashMap<>();
-        accounts.onSharing(imports::put);
+        accounts.onImportsChanged(imports::put);
         accounts.need(key("ACCOUNT").publicKey());
         return "ways="
                 + imports.getOrDefault(key("ACCOUNT").publicKey(), AccountImports.NONE).imports().stream()
@@ -193,7 +196,7 @@ public final class JwtFixture {
                 new CalloutService(SigningKey.ofServer(), ExchangeKey.create(), server -> {}, callout, () -> NOW);
         return new JwtAuthenticator(
                         accounts,
-                        new JwtAuthenticator.Admittance("", Set.of(), "", Duration.ofMinutes(1)),
+                        new JwtAuthenticator.OperatorSettings("", Set.of(), "", Duration.ofMinutes(1)),
                         service,
                         () -> NOW)
                 .authenticate(authRequest)

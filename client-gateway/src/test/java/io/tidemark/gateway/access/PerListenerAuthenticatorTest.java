@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pages log in as "page", everybody else as "other". */
+/** WebSocket clients log in as "page", all others as "other". */
 class PerListenerAuthenticatorTest {
     private final Authenticator users =
             new PerListenerAuthenticator(only("other"), Map.of(ConnectionType.WEBSOCKET, only("page")));
@@ -21,13 +21,13 @@ class PerListenerAuthenticatorTest {
 
     @ParameterizedTest
     @CsvSource({"STANDARD, other, true", "STANDARD, page, false", "WEBSOCKET, page, true", "WEBSOCKET, other, false"})
-    void eachListenerHasItsOwn(ConnectionType connection, String user, boolean comesIn) {
+    void eachListenerHasItsOwnUsers(ConnectionType connection, String user, boolean comesIn) {
         AuthRequest authRequest =
                 new AuthRequest(new Credentials(user, "pw", "", "", "", ""), "", List.of(), false, connection);
 
         assertThat(users.authenticate(authRequest).join() instanceof AuthResult.Admitted)
                 .isEqualTo(comesIn);
-        assertThat(users.behind(connection).authenticate(authRequest).join() instanceof AuthResult.Admitted)
+        assertThat(users.forConnection(connection).authenticate(authRequest).join() instanceof AuthResult.Admitted)
                 .isEqualTo(comesIn);
     }
 }

@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Permissions beside nats-server's, which {@code permissions.txt} holds. */
+/** Compares permission checks with nats-server's results, which {@code permissions.txt} records. */
 class SubjectPermissionsTest {
     private static final Path TABLE = Path.of("src", "test", "resources", "permissions.txt");
 
     @Test
-    void theVerdictsAreTheOriginals() throws IOException {
+    void theResultsMatchNatsServers() throws IOException {
         List<String> lines = Files.readAllLines(TABLE);
         List<String> subjects =
                 Arrays.asList(lines.get(1).replace("# subjects: ", "").split(" "));
@@ -42,8 +42,8 @@ class SubjectPermissionsTest {
     }
 
     /**
-     * nats-server takes the {@code >} of a subscription for a token that {@code *} covers: who may see {@code a.*} may
-     * subscribe to {@code a.>} there, and hears {@code a.b.c}.
+     * nats-server treats a subscription's {@code >} as a token that {@code *} matches: a user allowed {@code a.*} may
+     * subscribe to {@code a.>} there, and receives {@code a.b.c}.
      */
     private static boolean isWiderThere(SubjectPermissions rules, String subject) {
         List<String> allow = rules.allow();

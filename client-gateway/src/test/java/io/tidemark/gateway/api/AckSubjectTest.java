@@ -28,7 +28,7 @@ class AckSubjectTest {
     }
 
     @Test
-    void otherDomainsAccountsAndTokenCountsAreNobodys() {
+    void otherDomainsAccountsAndTokenCountsAreNotParsed() {
         assertThat(AckSubject.parse("$JS.ACK.hub." + G_HASH + ".S.c.2.7.9.17.3", "", G_HASH))
                 .isEmpty();
         assertThat(AckSubject.parse("$JS.ACK._.xxxxxxxx.S.c.2.7.9.17.3", "", G_HASH))
@@ -62,7 +62,7 @@ class AckSubjectTest {
     }
 
     @Test
-    void hashesAreNatsServers() {
+    void hashesMatchNatsServers() {
         assertThat(ShortHash.of("$G")).isEqualTo(G_HASH);
         assertThat(ShortHash.of("n1")).isEqualTo("fjFyEjc1");
         assertThat(ShortHash.of("n2")).isEqualTo("44jzkV9D");

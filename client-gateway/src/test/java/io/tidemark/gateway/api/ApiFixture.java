@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The API on fakes: what is asked is answered before the call returns. */
+/** Runs the API on fakes, so that every request is answered before the call returns. */
 public final class ApiFixture implements JetStreamAccounts {
     public static final String ACCOUNT = "$G";
     public static final long NOW_NANOS = 1_700_000_999_000_000_000L;
@@ -79,7 +79,10 @@ public final class ApiFixture implements JetStreamAccounts {
         return new ApiFixture("C");
     }
 
-    /** Asks an API subject, given without its prefix; the replies' texts, CRLF shown as a bar. */
+    /**
+     * Sends a request to an API subject, given without its prefix. Returns the text of the replies, with CRLF shown as
+     * a bar.
+     */
     public String ask(String subject, String body) {
         return ask(subject, "", body);
     }
@@ -112,7 +115,7 @@ public final class ApiFixture implements JetStreamAccounts {
         return account.equals("$SYS");
     }
 
-    /** Purges and deletes, as far as the tests need it. */
+    /** Implements purges and deletes, as far as the tests need them. */
     private CompletableFuture<FrameOutcome> submit(int stream, FrameOperation operation) {
         StreamAssignment assignment = meta.image().stream(stream).orElse(null);
         if (assignment == null) {

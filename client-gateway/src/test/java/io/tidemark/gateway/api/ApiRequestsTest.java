@@ -17,7 +17,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a session with nats-server doesn't show: pulls and acks on their way, missing leaders, pages, events. */
+/**
+ * Covers the behaviour that the recorded nats-server sessions don't: pulls and acks in flight, missing leaders, paging
+ * and advisories.
+ */
 class ApiRequestsTest {
     private static final String EXPLICIT = "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\"}}";
 
@@ -30,7 +33,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void anAccountsStreamsReserveNoMoreThanItMay() {
+    void streamReservationsStayWithinTheAccountsLimit() {
         api.caps = new AccountCaps(500, 1000, -1, -1, -1, -1, -1, false);
 
         assertThat(put("CREATE", "F1", "file", 1001)).contains("\"err_code\":10047");
@@ -46,7 +49,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aStreamTakesNoMoreConsumersThanItsAccountMay() {
+    void aStreamsConsumersStayWithinTheAccountsLimit() {
         api.caps = new AccountCaps(-1, -1, -1, 2, -1, -1, -1, false);
 
         assertThat(api.ask("STREAM.CREATE.C", "{\"name\":\"C\",\"max_consumers\":3}"))
@@ -58,7 +61,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void streamsOfEachNumberOfReplicasHaveLimitsOfTheirOwn() {
+    void eachReplicaTierHasItsOwnLimits() {
         ApiFixture cluster = ApiFixture.clustered();
         cluster.caps = AccountCaps.NONE;
         cluster.tiers = Map.of(
@@ -80,7 +83,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aStreamThatNamesNoReplicasHasTheLimitsOfOne() {
+    void aStreamWithoutAReplicaCountUsesTierR1() {
         ApiFixture cluster = ApiFixture.clustered();
         cluster.caps = AccountCaps.NONE;
         AccountCaps oneStream = new AccountCaps(-1, 1000, 1, -1, -1, -1, -1, false);
@@ -117,7 +120,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void whatAnotherNodeHasJustCreatedIsNeverSaidNotToExist() {
+    void anAssetJustCreatedOnAnotherNodeIsNeverReportedAsNotFound() {
         for (String verb : List.of("STREAM.INFO.S", "CONSUMER.INFO.S.c", "CONSUMER.NAMES.S", "STREAM.PURGE.S")) {
             api.meta.fallBehind();
             assertThat(api.ask(verb, "")).as(verb).doesNotContain("error");
@@ -140,7 +143,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void unknownFieldsArePassedOverWhereTheServerIsNotStrict() {
+    void unknownFieldsAreIgnoredIfTheServerIsNotStrict() {
         String config = "{\"name\":\"L\",\"novel\":1,\"placement\":{\"novel\":2}}";
 
         assertThat(ApiFixture.standalone().ask("STREAM.CREATE.L", config)).contains("unknown field");
@@ -161,7 +164,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void whetherSomethingExistsIsOpenWhereNobodyLeads() {
+    void aLaggingNodeWithoutAMetaLeaderReportsUnavailableInsteadOfNotFound() {
         api.meta.fallBehind();
         api.meta.loseLeader();
 
@@ -169,7 +172,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aPullIsOnItsWayWhenTheCallReturns() {
+    void aPullIsSentBeforeTheCallReturns() {
         Handling handling = api.send("$JS.API.CONSUMER.MSG.NEXT.S.c", "", "{\"batch\":5,\"no_wait\":true}");
 
         assertThat(handling).isEqualTo(Handling.HANDLED);
@@ -182,7 +185,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void acksOfOneReadTravelTogether() {
+    void acksOfOneReadAreBatched() {
         api.send(ack(1), "", "");
         api.send(ack(2), "", "-NAK {\"delay\":1000}");
         api.send(ack(3), "", "+TERM broken");
@@ -244,7 +247,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aServerNamesTheConsumersThatNobodyNamed() {
+    void anUnnamedConsumerGetsAGeneratedName() {
         String created = api.ask("CONSUMER.CREATE.S", EXPLICIT);
 
         assertThat(created).containsPattern("\"name\":\"[0-9A-Za-z]{8}\",\"created\"");
@@ -252,7 +255,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aSubjectThatSomebodyListensToIsKept() {
+    void aDeliverSubjectWithSubscribersCannotBeChanged() {
         String push = "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\",\"deliver_subject\":\"%s\"}}";
         api.ask("CONSUMER.CREATE.S.p", String.format(push, "here"));
         api.replies.listenTo("here");
@@ -284,7 +287,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aListNamesWhatItCouldNotAsk() {
+    void aListReportsUnreachableAssetsAsMissing() {
         api.ask("STREAM.CREATE.T", "{\"name\":\"T\"}");
         api.streams.loseLeader("S");
 
@@ -334,7 +337,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void aResetOfWhatIsNotThereIsNotAnswered() {
+    void aResetOfAMissingConsumerGetsNoResponse() {
         assertThat(api.ask("CONSUMER.RESET.S.nope", "")).isEqualTo("(silence)");
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Replays sessions that were recorded against nats-server: its answers must be ours. */
+/** Replays sessions that were recorded against nats-server and expects the same responses. */
 class ApiSessionTest {
     @Test
     void aServerWithoutAClusterAnswersAsNatsServer() {
@@ -68,7 +68,7 @@ class ApiSessionTest {
                 .replaceAll("\"server\":\\{[^}]*}", "\"server\":{}");
     }
 
-    /** Without what is known to differ: Go writes three characters as escapes. */
+    /** Loads a recording and removes a known difference: Go escapes three characters in JSON. */
     private static String resource(String name) {
         try (InputStream in = ApiSessionTest.class.getResourceAsStream("/api/" + name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

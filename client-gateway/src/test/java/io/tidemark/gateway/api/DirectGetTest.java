@@ -14,7 +14,7 @@ final class DirectGetTest {
     }
 
     @Test
-    void aMirrorAnswersForAnOriginThatIsAwayOrDeleted() {
+    void aMirrorAnswersForAnOriginThatIsUnavailableOrDeleted() {
         api.ask("STREAM.CREATE.M", "{\"name\":\"M\",\"mirror\":{\"name\":\"S\"}}");
         api.streams.store("S", "S", "", "one");
         api.streams.store("M", "S", "", "one");
@@ -27,7 +27,7 @@ final class DirectGetTest {
     }
 
     @Test
-    void aBatchIsBoundedWhateverItAsksFor() {
+    void aBatchIsCappedRegardlessOfTheRequestedSize() {
         String large = "x".repeat(1 << 20);
         for (int i = 0; i < 66; i++) {
             api.streams.store("S", "S", "", large);

@@ -28,7 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A meta group of one, in memory: decides and answers at once. */
+/** An in-memory meta group of one node that applies commands and responds immediately. */
 public final class FakeMetaClient implements MetaClient {
     static final long CREATED_AT_NANOS = 1_700_000_000_000_000_000L;
 
@@ -38,34 +38,34 @@ public final class FakeMetaClient implements MetaClient {
     private int lastNumber;
     private boolean leaderless;
     private boolean losesAnswer;
-    /** Null where this node is as new as its leader. */
+    /** The stale image that this node sees; null if the node is up to date. */
     private @Nullable MetaImage shown;
 
     private @Nullable Rejected nextRefusal;
 
-    /** From here on nobody leads. */
+    /** The meta group has no leader from now on. */
     void loseLeader() {
         leaderless = true;
     }
 
-    /** This node has heard of nothing until it catches up. */
+    /** This node sees none of the changes until it catches up. */
     void fallBehind() {
         shown = MetaImage.EMPTY;
     }
 
-    /** Makes changes that this node doesn't hear of until it catches up. */
+    /** Makes changes that this node doesn't see until it catches up. */
     public void hiddenFromThisNode(Runnable changes) {
         MetaImage before = image;
         changes.run();
         shown = before;
     }
 
-    /** The next change is carried out, but its answer is lost. */
+    /** The next change is applied, but its response is lost. */
     public void loseNextAnswer() {
         losesAnswer = true;
     }
 
-    /** The next change is refused so. */
+    /** The next change is refused with this reason. */
     void refuseNext(Rejected reason) {
         nextRefusal = reason;
     }
@@ -96,12 +96,12 @@ public final class FakeMetaClient implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> move(String account, String stream, Move.Wish wish) {
+    public CompletableFuture<MetaReply> move(String account, String stream, Move.MoveTarget wish) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 
     @Override
-    public CompletableFuture<MetaReply> move(StreamId stream, Move.Wish wish) {
+    public CompletableFuture<MetaReply> move(StreamId stream, Move.MoveTarget wish) {
         return refuse(JetStreamApiError.NO_SUITABLE_PEERS);
     }
 
@@ -231,7 +231,7 @@ public final class FakeMetaClient implements MetaClient {
         return answer(new MetaReply.Done(image.revision()));
     }
 
-    /** What this node takes the name for; it catches up first if it doesn't know the name. */
+    /** Resolves a stream name as this node sees it, catching up first if the name is unknown. */
     private StreamId id(String account, String stream) {
         return image().stream(account, stream)
                 .or(() -> image.stream(account, stream))

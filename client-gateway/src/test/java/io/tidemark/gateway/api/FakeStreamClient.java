@@ -34,7 +34,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The leaders of all streams, in memory: streams and consumers as the fake meta group has them, messages as put. */
+/**
+ * An in-memory fake of all stream leaders. Streams and consumers come from the fake meta group; tests store the
+ * messages.
+ */
 public final class FakeStreamClient implements StreamClient {
     static final long STORED_AT_NANOS = 1_700_000_100_000_000_000L;
 
@@ -66,7 +69,7 @@ public final class FakeStreamClient implements StreamClient {
         return of(number(stream)).remove(sequence) != null;
     }
 
-    /** Removes the messages whose subjects pass the filter, empty for all; how many there were. */
+    /** Removes the messages whose subjects match the filter (empty for all), and returns their number. */
     long purge(String stream, String filter) {
         SubjectFilter passes = SubjectFilter.of(filter);
         NavigableMap<Long, StoredMessage> stored = of(number(stream));
@@ -75,22 +78,22 @@ public final class FakeStreamClient implements StreamClient {
         return before - stored.size();
     }
 
-    /** From here on nobody leads the stream. */
+    /** The stream has no leader from now on. */
     void loseLeader(String stream) {
         leaderless.add(number(stream));
     }
 
-    /** Answers each proposed command from here on. */
+    /** Sets the responses to all commands proposed from now on. */
     public void onPropose(Supplier<StreamResponse> answers) {
         proposals = answers;
     }
 
-    /** What is shown of the group of a stream with replicas. */
+    /** Sets the group status that replicated streams report. */
     void show(GroupStatus status) {
         replicated = status;
     }
 
-    /** The requests that were no reads, in order. */
+    /** The requests other than reads, in order. */
     List<StreamRequest> asked() {
         return asked;
     }
@@ -99,7 +102,7 @@ public final class FakeStreamClient implements StreamClient {
         return STORED_AT_NANOS + sequence * 1_000_000_000L;
     }
 
-    /** A group that the first of these leads. */
+    /** Builds the status of a group with this leader and these followers. */
     static GroupStatus group(String leader, String... followers) {
         List<GroupStatus.Member> members = new ArrayList<>();
         members.add(member(leader, 0, 0));

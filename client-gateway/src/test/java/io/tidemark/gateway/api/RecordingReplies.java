@@ -7,13 +7,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Keeps what was sent; says that somebody listens where it was told so. */
+/** Records the messages sent, and reports subscribers on the subjects that the test has registered. */
 public final class RecordingReplies implements ApiReplies {
     private final List<Sent> replies = new ArrayList<>();
     private final List<Sent> published = new ArrayList<>();
     private final Set<String> listened = new HashSet<>();
 
-    /** What was sent, and where. */
+    /** A sent message and its subject. */
     public record Sent(String subject, Bytes headers, Bytes payload) {
         public String text() {
             return headers.utf8() + payload.utf8();
@@ -55,7 +55,7 @@ public final class RecordingReplies implements ApiReplies {
     }
 
     @Override
-    public boolean isNamed(String account, String subject) {
+    public boolean hasExactSubscription(String account, String subject) {
         return listened.contains(subject);
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The limits of docs/limits.md on what a config holds. */
+/** Tests the limits on config contents that docs/limits.md describes. */
 final class RequestLimitsTest {
     private final ApiFixture api = ApiFixture.standalone();
 

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the server itself sends reaches streams, also where nobody subscribes. */
+/** Messages that the server itself sends reach streams, even if they have no subscriber. */
 class ServerMessagesTest {
     private static final String ACCOUNT = "$G";
 
@@ -38,7 +38,7 @@ class ServerMessagesTest {
     }
 
     @Test
-    void advisoriesAreStoredWhereOnlyAStreamTakesThem() {
+    void advisoriesAreStoredEvenWithoutASubscriber() {
         createStream("$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>");
         Advisories advisories =
                 new Advisories(new OutboxReplies(outbox), new ServerIdentity("n1", "N1", "127.0.0.1", "", ""), () -> 1);
@@ -61,7 +61,7 @@ class ServerMessagesTest {
     }
 
     @Test
-    void aNewConsumerMakesNobodyLookUpSubjectsAgain() {
+    void aNewConsumerDoesNotInvalidateTheRouteCache() {
         createStream("inbox.*");
         RouteCache cache = router.cacheFor(ACCOUNT);
         List<StreamTarget> known = router.streams(cache, "inbox.1");
@@ -76,7 +76,7 @@ class ServerMessagesTest {
     }
 
     @Test
-    void whatAConsumerDeliversIsNotStoredAgain() {
+    void consumerDeliveriesAreNotStoredAgain() {
         createStream("inbox.*");
 
         boolean sent = outbox.deliver(ACCOUNT, "inbox.1", null, "orders.1", "$JS.ACK.1", Bytes.EMPTY, Bytes.EMPTY);

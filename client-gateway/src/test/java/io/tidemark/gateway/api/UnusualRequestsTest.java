@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that are almost right: each is answered or passed over, by little work, and none fails inside. */
+/** Fuzzes the API with nearly valid requests. Each must be answered or ignored cheaply, without an internal error. */
 class UnusualRequestsTest {
     private static final int REQUESTS = 3000;
     private static final long MAX_ALLOCATED_BYTES = 8 << 20;
@@ -84,7 +84,7 @@ class UnusualRequestsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
-    void noneFailsInside(long seed) {
+    void noRequestCausesAnInternalError(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         ApiFixture api = ApiFixture.standalone();
         api.ask("STREAM.CREATE.S", BODIES.get(2));
@@ -103,7 +103,7 @@ class UnusualRequestsTest {
         }
     }
 
-    /** With something put in, cut out or said twice, in one of {@code chance} cases not at all. */
+    /** Randomly inserts, deletes or duplicates parts of the text. In one of {@code chance} cases it stays unchanged. */
     private static String changed(String text, SplittableRandom random, int chance) {
         StringBuilder changed = new StringBuilder(text);
         for (int changes = random.nextInt(chance); changes > 0; changes--) {

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An uploaded backup is read or refused, whether its compression or its content is damaged. */
+/** An uploaded backup is either read or cleanly refused, whether its compression or its content is corrupt. */
 class BackupFuzzTest {
-    /** A frame may announce a block of 4 MB. */
+    /** A frame may declare a block of 4 MB. */
     private static final long MAX_BYTES = 6 << 20;
 
     @TempDir
@@ -52,7 +52,8 @@ class BackupFuzzTest {
     }
 
     private static byte[] decompressed(byte[] input) throws IOException {
-        try (InputStream in = new S2Input(new ByteArrayInputStream(input), new KeptBytes(new RestoreMemory(1 << 30)))) {
+        try (InputStream in =
+                new S2Input(new ByteArrayInputStream(input), new ReaderMemory(new RestoreMemory(1 << 30)))) {
             return in.readAllBytes();
         }
     }
@@ -60,7 +61,7 @@ class BackupFuzzTest {
     private Path compressed(byte[] content) {
         Path file = directory.resolve("backup");
         try {
-            // A file that is overwritten is flushed to the disk; a new one isn't.
+            // Overwriting a file flushes it to disk; creating a new one doesn't.
             Files.deleteIfExists(file);
             try (OutputStream out = new SnappyOutput(Files.newOutputStream(file))) {
                 out.write(content);

@@ -68,7 +68,9 @@ class BackupReaderTest {
         assertThat(messages(reader)).isEqualTo(expected);
     }
 
-    /** A wrong byte is found before a message is used, unless it decompresses to the same content. */
+    /**
+     * A corrupt byte is detected before any message is used, unless the file still decompresses to the same content.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
     void refusesDamage(String resource) throws IOException {
@@ -100,7 +102,7 @@ class BackupReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nats-server-2.15.s2", "nats-server-2.11.s2"})
-    void refusesWhatItHasNoMemoryFor(String resource) throws IOException {
+    void refusesABackupThatExceedsTheMemoryBudget(String resource) throws IOException {
         Path file = write(resource(resource));
 
         assertThatThrownBy(() ->

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HighwayHashTest {
-    /** The algorithm's own vectors: the key is 00 to 1f, the data counts from 00. */
+    /** The algorithm's reference vectors: the key is 00 to 1f, and the data counts up from 00. */
     @ParameterizedTest
     @CsvSource({
         "0, 907a56de22c26e53",

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests of the API and greetings, damaged: each is read or refused by a value. */
+/**
+ * Fuzzes API request bodies and handshake JSON. Each input is parsed or refused with an error value, never an
+ * exception.
+ */
 @Timeout(120)
 class JsonFuzzTest {
     private static final List<byte[]> BODIES = Fuzz.texts(

@@ -36,7 +36,7 @@ class RequestBodiesTest {
         {"seq":1,"up_to_seq":4}                                      | AT
         {"seq":1,"max_bytes":-1}                                     | AT
         """)
-    void messageIsSelectedInOneWay(String body, Kind expected) {
+    void eachSelectorGivesItsKindOfQuery(String body, Kind expected) {
         MessageQuery query = RequestTable.accepted(MessageSelectorJson.read(JsonBody.strict(Bytes.utf8(body))));
 
         assertThat(query.selector().kind()).isEqualTo(expected);
@@ -58,7 +58,7 @@ class RequestBodiesTest {
                 "{\"batch\":2,\"seq\":1}",
                 "{\"seq\":1,\"max_bytes\":1}",
             })
-    void noOrSeveralWaysAreABadRequest(String body) {
+    void noSelectorOrSeveralAreABadRequest(String body) {
         assertThat(RequestTable.outcome(MessageSelectorJson.read(JsonBody.strict(Bytes.utf8(body)))))
                 .isEqualTo("400/10003 bad request");
     }
@@ -111,7 +111,7 @@ class RequestBodiesTest {
     }
 
     @Test
-    void pullWithoutABatchSaysSo() {
+    void pullWithoutABatchHasBatchZero() {
         assertThat(PullRequestJson.read(Bytes.utf8("{\"expires\":1}")).batch()).isZero();
         assertThat(PullRequestJson.read(Bytes.utf8("{\"batch\":-1}")).batch()).isZero();
     }
@@ -129,7 +129,7 @@ class RequestBodiesTest {
                         true,
                         1024,
                         1_000_000_000L,
-                        new StreamRequest.Claim("g", 3, 4, 0, "x", false),
+                        new StreamRequest.PriorityFields("g", 3, 4, 0, "x", false),
                         ""));
     }
 
@@ -141,7 +141,7 @@ class RequestBodiesTest {
         {"priority":10}                                    | Priority must be between 0 and 9
         {"batch":"x"}                                      | json: cannot unmarshal string into Go struct field JSApiConsumerGetNextRequest.batch of type int
         """)
-    void pullSaysWhatIsWrongWithIt(String body, String expected) {
+    void malformedPullReportsItsError(String body, String expected) {
         assertThat(PullRequestJson.read(Bytes.utf8(body)).malformed()).isEqualTo(expected);
     }
 
@@ -172,7 +172,7 @@ class RequestBodiesTest {
     }
 
     @Test
-    void connectKeepsWhatItDoesNotName() {
+    void connectKeepsTheOptionsThatItOmits() {
         ConnectOptions first = ConnectJson.read(
                         Bytes.utf8("{\"Verbose\":false,\"user\":\"u\",\"pass\":\"p\",\"protocol\":1,\"foo\":[]}"),
                         ConnectOptions.DEFAULT)
@@ -188,7 +188,7 @@ class RequestBodiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{\"verbose\":1}", "{} x", "[]", "{"})
-    void connectThatCannotBeReadIsNothing(String body) {
+    void invalidConnectIsRefused(String body) {
         assertThat(ConnectJson.read(Bytes.utf8(body), ConnectOptions.DEFAULT)).isEmpty();
     }
 

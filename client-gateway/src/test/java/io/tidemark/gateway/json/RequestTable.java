@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Reads tables of requests: a line with a body, a line with {@code =>} and what becomes of it. */
+/** Reads tables of test requests: a line with the body, then a line with {@code =>} and the expected outcome. */
 public final class RequestTable {
     private RequestTable() {}
 
@@ -28,7 +28,7 @@ public final class RequestTable {
         return rows.stream();
     }
 
-    /** In the words of the tables. */
+    /** Formats the result as the tables write it. */
     public static String outcome(Checked<?> checked) {
         return checked instanceof Checked.Refused<?> refused
                 ? refused.reason().error().code() + "/"

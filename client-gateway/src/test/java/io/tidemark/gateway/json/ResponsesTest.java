@@ -50,7 +50,7 @@ class ResponsesTest {
             List.of(new Member(new Peer(N1, "h:1", Peer.Kind.VOTER), true, false, 0, 0)));
 
     @Test
-    void errorStandsBehindTheType() {
+    void errorFollowsTheType() {
         assertThat(RequestTable.text(
                         ApiErrorJson.response("stream_info_response", JetStreamApiError.STREAM_NOT_FOUND.rejected())))
                 .isEqualTo("{\"type\":\"io.nats.jetstream.api.v1.stream_info_response\",\"error\":{\"code\":404,"
@@ -91,12 +91,12 @@ class ResponsesTest {
     }
 
     @Test
-    void accountHashIsNatsServers() {
+    void accountHashMatchesNatsServers() {
         assertThat(ShortHash.of("$G")).isEqualTo("szMpdrwD");
     }
 
     @Test
-    void consumerInfoShowsTimesOnlyWhereTheyAre() {
+    void consumerInfoOmitsUnsetTimes() {
         ConsumerStatus status = new ConsumerStatus(
                 "id",
                 ConsumerConfigRequest.EMPTY,
@@ -125,7 +125,7 @@ class ResponsesTest {
     }
 
     @Test
-    void infoLeavesOutWhatIsNotSet() {
+    void infoOmitsUnsetFields() {
         ServerInfo info = new ServerInfo(
                 new ServerInfo.Identity("ID", "n1", "2.15.1", "", "java17"),
                 new ServerInfo.Listening("0.0.0.0", 4222),
@@ -142,7 +142,7 @@ class ResponsesTest {
     }
 
     @Test
-    void advisoriesBeginAlike() {
+    void advisoriesBeginWithTheSameFields() {
         Event event = new Event("x".repeat(22), 1_700_000_000_000_000_000L, "");
         DeliveryView delivery = new DeliveryView("S", "C", 2, 3, 4);
         String begin = "\",\"id\":\"" + "x".repeat(22) + "\",\"timestamp\":\"2023-11-14T22:13:20Z\",\"stream\":\"S\"";

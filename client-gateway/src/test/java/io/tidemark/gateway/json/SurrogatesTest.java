@@ -14,7 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Half a surrogate pair has no UTF-8 form, so it would be something else in a log. Go replaces it while parsing. */
+/**
+ * An unpaired surrogate has no UTF-8 form, so it would change when written to a Raft log. Go replaces it while parsing.
+ */
 class SurrogatesTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -25,7 +27,7 @@ class SurrogatesTest {
         \\ud83d\\u0041,        \ufffdA
         \\ud83d\\ude00,        \ud83d\ude00
         """)
-    void halvesAreReplacedInValuesAndKeys(String escaped, String expected) {
+    void unpairedSurrogatesAreReplacedInValuesAndKeys(String escaped, String expected) {
         assertThat(JsonTree.parse(Bytes.utf8("[\"" + escaped + "\"]"))).isEqualTo(List.of(expected));
         assertThat(JsonTree.parse(Bytes.utf8("{\"" + escaped + "\":true}"))).isEqualTo(Map.of(expected, true));
     }
@@ -42,7 +44,7 @@ class SurrogatesTest {
     }
 
     @Test
-    void halvesAreReplacedInAConnect() {
+    void unpairedSurrogatesAreReplacedInAConnect() {
         ConnectOptions options = ConnectJson.read(Bytes.utf8("{\"name\":\"x\\ud83d\"}"), ConnectOptions.DEFAULT)
                 .orElseThrow();
 

@@ -1,4 +1,4 @@
-/** Tests of the mappings and, through them, of the config rules. */
+/** Tests of the JSON mappings and, through them, of the config rules. */
 @NullMarked
 package io.tidemark.gateway.json;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameSplitterTest {
-    /** Whatever the frame's length and however its bytes arrive, the decoder sees the same bytes, and no long frame. */
+    /** For any frame length and any chunking of its bytes, the decoder sees the same bytes and never a long frame. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 125, 126, 16383, 16384, 16385, 16400, 65535, 65536, 1_000_003})
     void aLongFrameArrivesInFragments(int size) {

@@ -15,9 +15,9 @@ class SocketsTest {
     private final CompletableFuture<Integer> tasksBeforeTheTurn = new CompletableFuture<>();
     private int tasks;
 
-    /** A loop looks at its timers when it has looked at its sockets. */
+    /** An event loop runs its timers after polling its sockets. */
     @Test
-    void tasksThatFollowEachOtherLeaveSocketsTheirTurn() {
+    void chainedTasksDoNotStarveSockets() {
         EventLoopGroup group = Sockets.loops(1, new DefaultThreadFactory("loop", true));
         EventLoop loop = group.next();
         try {

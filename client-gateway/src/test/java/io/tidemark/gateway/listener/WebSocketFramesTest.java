@@ -17,7 +17,7 @@ class WebSocketFramesTest {
         ChannelOutboundHandlerAdapter stuck = new ChannelOutboundHandlerAdapter() {
             @Override
             public void flush(ChannelHandlerContext context) {
-                // Nothing leaves.
+                // Nothing is written.
             }
         };
         EmbeddedChannel channel = new EmbeddedChannel(stuck, new WebSocketFrames());
@@ -30,7 +30,7 @@ class WebSocketFramesTest {
     }
 
     @Test
-    void aClientThatReadsNothingIsOwedOnePong() {
+    void onlyOnePongIsQueuedForAClientThatReadsNothing() {
         EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         for (int i = 1; i <= 3; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades and frames, damaged: the stages refuse them, or tell the session what is wrong. */
+/** Fuzzes upgrades and frames. The pipeline's handlers must refuse bad input or report the error to the session. */
 @Timeout(120)
 class WebSocketFuzzTest {
     private static final WebSocketSettings SETTINGS = new WebSocketSettings(
@@ -51,7 +51,7 @@ class WebSocketFuzzTest {
         return out.toByteArray();
     }
 
-    /** In the place of the session. */
+    /** Takes the place of the session at the end of the pipeline. */
     private static final class End extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -69,7 +69,7 @@ class WebSocketFuzzTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void aPagesBytesAreReadOrRefused(long seed) {
+    void aClientsBytesAreReadOrRefused(long seed) {
         List<byte[]> samples = List.of(UPGRADE.getBytes(StandardCharsets.US_ASCII), withFrames());
         Fuzz.damage(seed, samples, 4_000_000, input -> {
             EmbeddedChannel channel = new EmbeddedChannel();

@@ -42,7 +42,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aBurstLeavesInOneFrameAndIsAckedInOrder() {
+    void aBurstIsSentInOneFrameAndIsAckedInOrder() {
         publish("a", "b", "c");
 
         assertThat(stream.asked).hasSize(1);
@@ -57,7 +57,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void whatNoStreamCanHoldIsRefusedAtOnce() {
+    void anOversizedMessageIsRefusedAtOnce() {
         publish("x".repeat((1 << 20) + 1), "small");
         stream.answerNext();
         loop.run();
@@ -79,7 +79,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aBatchHearsNowAndThenHowFarItIsAndAtItsEndWhatWasStored() {
+    void aBatchGetsPeriodicProgressAcksAndAFinalAck() {
         sendBatch("u.2.ok.1.0", "u.2.ok.2.1", "u.2.ok.3.1", "u.2.ok.5.1", "u.2.ok.6.3", "u.2.ok.7.1");
 
         assertThat(acks)
@@ -94,7 +94,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aBatchThatFailsOnGapsEndsWithWhatWasStoredBefore() {
+    void aFailOnGapBatchReportsTheMessagesStoredBeforeTheGap() {
         sendBatch("u.9.fail.1.0", "u.9.fail.2.1", "u.9.fail.4.1");
 
         assertThat(stream.stored).hasSize(2);
@@ -104,7 +104,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void whatFollowsARefusalInABatchThatFailsIsMarkedAndNotCounted() {
+    void messagesAfterARefusalInAFailOnGapBatchAreMarkedAndNotCounted() {
         StreamTarget batched = new StreamTarget(1, "S", false, true);
         sendBatch("u.9.fail.1.0");
         for (String step : List.of("2.1", "3.2")) {
@@ -157,7 +157,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aDuplicateSaysSo() {
+    void theAckOfADuplicateIsFlagged() {
         publish("a");
         publish("a");
         recover();
@@ -167,7 +167,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aLostAnswerIsAskedForAgainAndStoresNothingTwice() {
+    void aLostResponseCausesARetryThatStoresNothingTwice() {
         publishFirst();
         publish("a");
         publish("b");
@@ -197,7 +197,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aKnownOutcomeIsAckedEvenIfAnEarlierFrameIsGivenUp() {
+    void aKnownOutcomeIsAckedEvenIfAnEarlierFrameIsAbandoned() {
         publishFirst();
         publish("a");
         publish("b");
@@ -211,7 +211,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aLostFrameIsSentAgainWithThoseBehindIt() {
+    void aLostFrameIsResentWithTheFramesAfterIt() {
         publishFirst();
         publish("a");
         publish("b");
@@ -243,7 +243,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aLogWhoseTimeIsFarAheadOfThisClockCostsNoFrame() {
+    void noFrameIsLostIfTheLogsTimeIsFarAheadOfTheLocalClock() {
         stream.timeNanos = loop.wallNanos() + Duration.ofHours(1).toNanos();
         publish("a");
         stream.answerAll();
@@ -307,7 +307,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aSubjectThatIsNotTheStreamsIsRoutedAgainOnly() {
+    void aSubjectThatLeftTheStreamIsReroutedWithoutAnAck() {
         batcher.append(STREAM, account, new Message("moved.a", "ack.a", Bytes.EMPTY, Bytes.utf8("a")));
         publish("b");
         stream.answerAll();
@@ -317,7 +317,7 @@ class AppendBatcherTest {
     }
 
     @Test
-    void anOperationComesBehindTheMessages() {
+    void anOperationIsOrderedAfterEarlierMessages() {
         batcher.append(STREAM, account, new Message("s", "", Bytes.EMPTY, Bytes.utf8("a")));
         CompletableFuture<FrameOutcome> purge = batcher.submit(1, new FrameOperation.Purge("", 0, 0));
         recover();
@@ -329,7 +329,7 @@ class AppendBatcherTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void whateverGetsLostEveryMessageIsStoredOnceInOrder(long seed) {
+    void everyMessageIsStoredOnceInOrderDespiteLosses(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<String> published = new ArrayList<>();
         for (int step = 0; step < 300; step++) {
@@ -391,7 +391,7 @@ class AppendBatcherTest {
         loop.run();
     }
 
-    /** Collects what is sent to {@code ack.*}. */
+    /** Collects the messages sent to {@code ack.*}. */
     private final class AckReader implements Receiver {
         @Override
         public boolean deliver(Subscription subscription, Message message) {

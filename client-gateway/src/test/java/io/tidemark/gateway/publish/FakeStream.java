@@ -6,8 +6,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand.Frame;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A stream that keeps payloads, numbers frames as the real one does, and fails when told to. */
+/** A fake stream that stores payloads, numbers frames as the real one does, and fails on request. */
 final class FakeStream implements StreamClient {
     final List<String> stored = new ArrayList<>();
     final List<Asked> asked = new ArrayList<>();
-    /** The log's time: nobody opens whose limit is before it. */
+    /** The log's time. A frame whose deadline is before it can't open a proposer. */
     long timeNanos;
 
     private final Map<ProposerId, List<FrameOutcome>> outcomes = new HashMap<>();
@@ -42,7 +42,7 @@ final class FakeStream implements StreamClient {
         one.answer.complete(new StreamResponse.Replied(apply(one.frame)));
     }
 
-    /** Applies the oldest frame; its answer is lost. */
+    /** Applies the oldest frame but loses its response. */
     void loseAnswer() {
         Asked one = asked.remove(0);
         apply(one.frame);
@@ -50,7 +50,7 @@ final class FakeStream implements StreamClient {
                 new UnavailableException(UnavailableException.Reason.UNKNOWN_OUTCOME, "link broke"));
     }
 
-    /** The oldest frame gets nowhere. */
+    /** Loses the oldest frame without applying it. */
     void loseFrame() {
         asked.remove(0)
                 .answer
@@ -95,14 +95,14 @@ final class FakeStream implements StreamClient {
             return new FrameOutcome.Purged(7);
         }
         long first = stored.size() + 1L;
-        List<Exceptional> exceptions = new ArrayList<>();
+        List<MessageOutcome> exceptions = new ArrayList<>();
         MessageBlock.Walk walk = append.block().walk();
         while (walk.next()) {
             String payload = walk.payload().utf8();
             if (walk.subject().startsWith("moved.")) {
-                exceptions.add(new Exceptional.NotMine(walk.index()));
+                exceptions.add(new MessageOutcome.NotMine(walk.index()));
             } else if (stored.contains(payload)) {
-                exceptions.add(new Exceptional.Duplicate(walk.index(), stored.indexOf(payload) + 1L));
+                exceptions.add(new MessageOutcome.Duplicate(walk.index(), stored.indexOf(payload) + 1L));
             } else {
                 stored.add(payload);
             }

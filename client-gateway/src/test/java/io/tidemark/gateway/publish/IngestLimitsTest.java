@@ -19,7 +19,7 @@ final class IngestLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"2, 0", "0, 40"})
-    void whatIsBeyondTheLimitIsRefusedUntilTheStreamHasAnswered(long messages, long bytes) {
+    void messagesBeyondTheLimitAreRefusedUntilTheStreamHasAnswered(long messages, long bytes) {
         StreamClient limited = IngestLimits.around(stream, messages, bytes);
         publish(limited, 1);
         publish(limited, 2);

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 
-/** A loop whose time the test moves. */
+/** An event loop whose clock the test controls. */
 final class ManualLoop implements LoopTasks {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::atNanos));
@@ -33,14 +33,14 @@ final class ManualLoop implements LoopTasks {
         return 1_000_000_000_000L + now;
     }
 
-    /** Runs what waits. */
+    /** Runs the queued tasks. */
     void run() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
     }
 
-    /** Moves the time, and runs what falls due. */
+    /** Advances the clock and runs the timers that are due. */
     void advance(long nanos) {
         long until = now + nanos;
         run();

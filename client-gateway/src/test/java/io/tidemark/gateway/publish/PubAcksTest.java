@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The text of acknowledgements: clients compare some of them with what nats-server writes. */
+/** Tests the exact text of publish acks, since clients compare some of them with nats-server's. */
 class PubAcksTest {
     private static final StreamTarget ORDERS = new StreamTarget(1, "ORDERS", false);
 
@@ -45,7 +45,7 @@ class PubAcksTest {
     }
 
     @Test
-    void theDomainStandsBesideTheStream() {
+    void theDomainIsWrittenNextToTheStream() {
         new PubAcks(router, "hub").stored(account, "ack", new StreamTarget(1, "A\"B", false), 7);
 
         assertThat(acks).containsExactly("{\"stream\":\"A\\\"B\",\"domain\":\"hub\",\"seq\":7}");

@@ -1,4 +1,4 @@
-/** Tests of the package. */
+/** Tests of publishing to streams: batching, ingest limits and publish acks. */
 @NullMarked
 package io.tidemark.gateway.publish;
 

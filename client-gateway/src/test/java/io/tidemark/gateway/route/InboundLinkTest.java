@@ -47,7 +47,7 @@ final class InboundLinkTest {
     private final InboundLink link = new InboundLink(line, new HeapBudget(1 << 20).links(), new RecordingEvents());
 
     @Test
-    void whatArrivesAfterTheCloseIsNotTaken() {
+    void framesAfterTheCloseAreIgnored() {
         receive(HELLO, INTEREST);
 
         link.close();
@@ -58,7 +58,7 @@ final class InboundLinkTest {
     }
 
     @Test
-    void anEndIsToldOnce() {
+    void aCloseIsReportedOnce() {
         receive(HELLO);
 
         link.close();
@@ -70,7 +70,7 @@ final class InboundLinkTest {
     }
 
     @Test
-    void anAnswerThatIsTooLargeFailsItsCallAlone() {
+    void anOversizedResponseFailsOnlyItsOwnCall() {
         receive(HELLO);
         answer = Bytes.wrap(new byte[Wire.MAX_BODY_BYTES + 1]);
 
@@ -90,7 +90,7 @@ final class InboundLinkTest {
     }
 
     @Test
-    void muchInterestOfALostLinkIsForgottenAsideButNotWhatItsSuccessorTells() {
+    void aLostLinksLargeInterestIsRemovedInTheBackgroundButItsSuccessorsIsKept() {
         List<Runnable> aside = new ArrayList<>();
         AnnouncedInterest announced = new AnnouncedInterest(router, aside::add);
         InboundLink successor = new InboundLink(line, new HeapBudget(1 << 20).links(), new RecordingEvents());
@@ -133,7 +133,7 @@ final class InboundLinkTest {
 
     private final class RecordingEvents implements InboundLink.Events {
         @Override
-        public @Nullable String judge(String clusterName, Announcement theirs) {
+        public @Nullable String refusalReason(String clusterName, Announcement theirs) {
             return null;
         }
 
@@ -183,7 +183,7 @@ final class InboundLinkTest {
         }
     }
 
-    /** A line that takes everything. */
+    /** A link stream that accepts every frame. */
     private static final class RecordingLine implements LinkStream {
         private final List<Bytes> written = new ArrayList<>();
         private int closed;

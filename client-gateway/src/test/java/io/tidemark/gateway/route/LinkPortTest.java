@@ -40,8 +40,8 @@ class LinkPortTest {
         return port;
     }
 
-    /** What came, as "name size". */
-    private static class Collecting implements LinkStream.End {
+    /** Records the received frames as "name size". */
+    private static class Collecting implements LinkStream.Handler {
         private final String name;
         private final BlockingQueue<String> heard;
 
@@ -64,7 +64,7 @@ class LinkPortTest {
         }
     }
 
-    private static LinkStream dialled(LinkPort from, int listening, LinkStream.End end) throws Exception {
+    private static LinkStream dialled(LinkPort from, int listening, LinkStream.Handler end) throws Exception {
         CompletableFuture<LinkStream> dialled = new CompletableFuture<>();
         from.dial(
                 "127.0.0.1:" + listening,
@@ -81,7 +81,7 @@ class LinkPortTest {
     }
 
     @Test
-    void framesOfAllSizesArriveWhereTheNodesShareASecret() throws Exception {
+    void framesOfAllSizesArriveIfTheNodesShareASecret() throws Exception {
         int listening = port(OLD, NEW).listen(line -> new Collecting("a", accepted));
 
         LinkStream line = dialled(port(NEW), listening, new Collecting("b", accepted));
@@ -95,7 +95,7 @@ class LinkPortTest {
         assertThat(List.of(next(), next())).containsExactlyInAnyOrder("a closed", "b closed");
     }
 
-    /** Its node is alive: the link isn't given up for an answer that a slow connection brings. */
+    /** The sending node is alive, so the link must not be dropped while a response arrives over a slow connection. */
     @Test
     void aLargeFrameIsASignOfLifeBeforeAllOfItHasCome() throws Exception {
         int listening = port(OLD).listen(line -> new Collecting("a", accepted) {
@@ -123,7 +123,7 @@ class LinkPortTest {
     }
 
     @Test
-    void aFrameThatCantBeTakenEndsTheLineOnBothSides() throws Exception {
+    void aFrameThatCantBeHandledClosesTheStreamOnBothSides() throws Exception {
         int listening = port(OLD).listen(line -> new Collecting("a", accepted) {
             @Override
             public void frame(Bytes frame) {
@@ -138,7 +138,7 @@ class LinkPortTest {
     }
 
     @Test
-    void nothingIsLeftOfAnAttemptThatIsGivenUp() throws Exception {
+    void anAbandonedAttemptLeaksNothing() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout(60_000);
             CompletableFuture<Throwable> failed = new CompletableFuture<>();
@@ -162,18 +162,18 @@ class LinkPortTest {
     }
 
     @Test
-    void strangersAreRefused() throws Exception {
+    void unauthenticatedNodesAreRefused() throws Exception {
         int listening = port(OLD).listen(line -> new Collecting("a", accepted));
         CompletableFuture<Throwable> refused = new CompletableFuture<>();
 
         port(NEW).dial("127.0.0.1:" + listening, line -> new Collecting("b", accepted), refused::complete);
 
-        assertThat(refused.get(60, TimeUnit.SECONDS)).isInstanceOf(LinkAuthentication.StrangerException.class);
+        assertThat(refused.get(60, TimeUnit.SECONDS)).isInstanceOf(LinkAuthentication.WrongSecretException.class);
         assertThat(accepted).isEmpty();
     }
 
     @Test
-    void whoSpeaksSomethingElseIsHungUpOn() throws IOException {
+    void aPeerWithAnotherProtocolIsDisconnected() throws IOException {
         int listening = port(OLD).listen(line -> new Collecting("a", accepted));
 
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), listening)) {
@@ -186,9 +186,9 @@ class LinkPortTest {
         assertThat(accepted).isEmpty();
     }
 
-    /** In brackets, so that no name server is asked. */
+    /** The name is in brackets so that no DNS server is queried. */
     @Test
-    void aNameThatFitsNoUriIsLookedUpLikeAnyOther() throws Exception {
+    void aHostNameThatIsInvalidInAUriIsStillLookedUp() throws Exception {
         CompletableFuture<Throwable> failed = new CompletableFuture<>();
 
         port(OLD).dial("[nats_1]:6222", line -> new Collecting("b", accepted), failed::complete);

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 final class LinkTableTest {
     private final List<OutboundLink> links = new ArrayList<>();
 
-    /** A link that was silent for too long is closed by one thread while its hello arrives on another one. */
+    /** One thread closes a link after an idle timeout while its hello arrives on another thread. */
     @Test
-    void aHelloThatComesAfterTheLinksEndDoesntKeepTheNextOneOut() throws IOException {
+    void aHelloAfterTheLinkClosedDoesNotBlockTheNextLink() throws IOException {
         try (LinkPort port = new LinkPort(config(List.of()))) {
             String address = "127.0.0.1:" + port.listen(line -> new Silence());
             LinkTable table = table(List.of(address));
@@ -40,16 +40,16 @@ final class LinkTableTest {
     }
 
     @Test
-    void buildsAreLinkedWhereTheyShareAFeatureLevel() {
+    void buildsAreLinkedIfTheyShareAFeatureLevel() {
         LinkTable table = table(List.of());
         table.announce(announcement("n1", 7, 8));
-        LinkPolicy judge = new LinkPolicy("c", table);
+        LinkPolicy policy = new LinkPolicy("c", table);
 
-        assertThat(judge.judge("c", heard(6, 7))).isNull();
-        assertThat(judge.judge("c", heard(8, 9))).isNull();
-        assertThat(judge.judge("c", heard(0, 5)))
+        assertThat(policy.refusalReason("c", heard(6, 7))).isNull();
+        assertThat(policy.refusalReason("c", heard(8, 9))).isNull();
+        assertThat(policy.refusalReason("c", heard(0, 5)))
                 .contains("n2 speaks feature level 5", "levels 7 to 8", "stop all nodes");
-        assertThat(judge.judge("c", heard(9, 10))).contains("n2 speaks feature levels 9 to 10");
+        assertThat(policy.refusalReason("c", heard(9, 10))).contains("n2 speaks feature levels 9 to 10");
     }
 
     @Test
@@ -101,7 +101,7 @@ final class LinkTableTest {
                 false);
     }
 
-    private static final class Silence implements LinkStream.End {
+    private static final class Silence implements LinkStream.Handler {
         @Override
         public void frame(Bytes frame) {}
 

@@ -15,7 +15,7 @@ class OutboundLinkTest {
     private static final Bytes TOO_LARGE = Bytes.wrap(new byte[Wire.MAX_BODY_BYTES + 1]);
 
     @Test
-    void whatIsTooLargeIsRefusedAndLeavesTheLinkUp() {
+    void anOversizedItemIsRefusedAndTheLinkStaysUp() {
         RouteConfig config =
                 new RouteConfig("c", "127.0.0.1", -1, List.of(), ClusterSecret.of("c", List.of()), null, false);
         try (LinkPort port = new LinkPort(config)) {

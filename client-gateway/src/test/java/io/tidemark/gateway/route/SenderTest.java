@@ -25,7 +25,7 @@ class SenderTest {
     }
 
     @Test
-    void messagesArriveAsTheyWere() {
+    void messagesArriveUnchanged() {
         Delivery shown = new Delivery(
                 "A",
                 "deliver.here",
@@ -42,7 +42,7 @@ class SenderTest {
     }
 
     @Test
-    void whatComesWhileTheLinkIsBusyLeavesTogether() {
+    void messagesQueuedWhileTheLinkIsBusyAreSentTogether() {
         isReady = false;
         for (int i = 0; i < 100; i++) {
             sender.send(delivery(10));
@@ -55,7 +55,7 @@ class SenderTest {
     }
 
     @Test
-    void aBusyLinksFramesFitTheArraysThatTheyBeganIn() {
+    void aBusyLinksFramesFitTheirInitialArrays() {
         isReady = false;
         for (int i = 0; i < 2_000; i++) {
             sender.send(delivery(300));
@@ -70,7 +70,7 @@ class SenderTest {
     }
 
     @Test
-    void aFullLinkHoldsPublishersAndDropsNothing() {
+    void aFullLinkPausesPublishersAndDropsNothing() {
         isReady = false;
         int sent = 0;
         while (Backpressure.takeFull().isEmpty()) {
@@ -90,7 +90,7 @@ class SenderTest {
     }
 
     @Test
-    void whoCantBeHeldLosesMessagesBeyondTheBoundAndTheyAreCounted() {
+    void messagesBeyondTheBoundAreDroppedAndCountedIfTheSenderCantBePaused() {
         isReady = false;
         int taken = 0;
         while (sender.send(delivery(1_000_000))) {
@@ -103,7 +103,7 @@ class SenderTest {
     }
 
     @Test
-    void whatWaitsCountsInTheNodesMemoryAndAFullShareSparesLinksThatKeepUp() {
+    void queuedBytesCountTowardMemoryAndAFullBudgetSparesLinksThatKeepUp() {
         isReady = false;
         sender.send(delivery(1_000_000));
         assertThat(memory.heldBytes()).isEqualTo(sender.queuedBytes());
@@ -116,7 +116,7 @@ class SenderTest {
     }
 
     @Test
-    void consumersHaveATurnOnALinkThatPublishersHaveFilled() {
+    void consumersAreNotStarvedOnALinkThatPublishersHaveFilled() {
         Delivery stored = new Delivery(
                 "A", "inbox", true, List.of(), 0, delivery(1_000_000).message());
         isReady = false;
@@ -137,7 +137,7 @@ class SenderTest {
     }
 
     @Test
-    void publishersGoOnWhenTheLinkEnds() {
+    void publishersResumeWhenTheLinkCloses() {
         isReady = false;
         while (Backpressure.takeFull().isEmpty()) {
             sender.send(delivery(100_000));
@@ -158,7 +158,7 @@ class SenderTest {
     }
 
     @Test
-    void whatHasLeftIsntCountedAnyMore() {
+    void sentBytesAreNoLongerCounted() {
         for (int i = 0; i < 100; i++) {
             sender.send(delivery(10));
         }
@@ -181,7 +181,7 @@ class SenderTest {
                         }
 
                         @Override
-                        public void message(Delivery delivery, MessageRunReader followers) {
+                        public void message(Delivery delivery, MessageRunReader runReader) {
                             received.add(delivery);
                         }
                     },

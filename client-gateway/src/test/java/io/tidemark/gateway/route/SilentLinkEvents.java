@@ -2,7 +2,7 @@ package io.tidemark.gateway.route;
 
 import io.tidemark.meta.bootstrap.Announcement;
 
-/** For a link whose events a test doesn't look at. */
+/** Ignores all link events, for tests that don't check them. */
 final class SilentLinkEvents implements OutboundLink.Events {
     @Override
     public void hello(OutboundLink link, Announcement theirs) {}

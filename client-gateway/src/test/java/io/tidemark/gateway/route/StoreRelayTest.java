@@ -45,8 +45,8 @@ class StoreRelayTest {
     }
 
     @Test
-    void clientsAreHeldWhileMuchWaitsAndHearNoBeyondABound() {
-        Backpressure.takeFull(); // What other tests left on this thread.
+    void clientsArePausedByALongQueueAndRefusedBeyondItsBound() {
+        Backpressure.takeFull(); // Clears state that other tests left on this thread.
         for (int i = 0; i < 8; i++) {
             assertThat(offer()).isTrue();
         }

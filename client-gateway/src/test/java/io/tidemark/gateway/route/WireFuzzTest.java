@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What another node, or somebody who reaches its port, sends: a damaged frame ends the link. */
+/** Fuzzes the frames from another node, or from anything that reaches its port. A corrupt frame closes the link. */
 @Timeout(120)
 class WireFuzzTest {
     private static byte[] frame(Consumer<BytesWriter> item) {
@@ -46,7 +46,7 @@ class WireFuzzTest {
             try {
                 Wire.read(Bytes.wrap(input), new Wire.Texts(), new TakingRuns(), () -> false);
             } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException refused) {
-                // The link ends with it.
+                // This closes the link.
             }
         });
     }

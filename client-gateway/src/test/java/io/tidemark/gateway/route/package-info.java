@@ -1,4 +1,4 @@
-/** Tests of the package. */
+/** Tests of the links between the nodes of a cluster. */
 @NullMarked
 package io.tidemark.gateway.route;
 

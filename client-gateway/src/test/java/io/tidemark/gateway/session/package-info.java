@@ -1,4 +1,4 @@
-/** Tests of the package. */
+/** Tests of client sessions. */
 @NullMarked
 package io.tidemark.gateway.session;
 

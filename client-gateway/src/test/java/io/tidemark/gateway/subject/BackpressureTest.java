@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 class BackpressureTest {
     private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
-    /** Links come and go for months, and leaders' threads send to them, too. */
+    /**
+     * Links open and close over months, and leader threads also send to them, so such a thread must not retain them.
+     */
     @Test
-    void aThreadThatNeverAsksKeepsNothing() {
+    void aThreadThatNeverChecksForFullLinksRetainsNone() {
         Backpressure.Room gone = resume -> {};
         Backpressure.Room full = resume -> {};
 

@@ -11,7 +11,7 @@ class BurstTest {
     private int sent;
 
     @Test
-    void aConsumersMessagesLeaveInParts() {
+    void aConsumersMessagesAreFlushedInParts() {
         Runnable carrier = () -> wokenAfter.add(sent);
 
         Burst.of(() -> {

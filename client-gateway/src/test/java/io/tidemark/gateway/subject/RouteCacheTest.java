@@ -32,7 +32,7 @@ class RouteCacheTest {
     }
 
     @Test
-    void anInboxOfItsOwnIsntTakenForItsSiblings() {
+    void anInboxWithItsOwnSubscriptionDoesNotShareItsSiblingsMatch() {
         subscribe("_INBOX.me.*");
         subscribe("_INBOX.me.2");
 
@@ -42,7 +42,7 @@ class RouteCacheTest {
     }
 
     @Test
-    void whoComesLaterIsFound() {
+    void aLaterSubscriptionIsFound() {
         subscribe("_INBOX.me.*");
         assertThat(subscribersOf("_INBOX.me.1")).hasSize(1);
 
@@ -64,7 +64,7 @@ class RouteCacheTest {
     }
 
     @Test
-    void whoListensToAcksOfOneKindGetsThoseAlone() {
+    void aSubscriberToSomeAcksGetsOnlyThose() {
         subscribe("$JS.ACK.s.c.2.*.*.*.*");
 
         assertThat(subscribersOf("$JS.ACK.s.c.1.5.5.1700000000.0")).isEmpty();
@@ -73,7 +73,7 @@ class RouteCacheTest {
     }
 
     @Test
-    void fewMatchesAreKeptWhereEachListsThousands() {
+    void fewMatchesAreCachedIfEachListsThousandsOfSubscriptions() {
         for (int i = 0; i < 5000; i++) {
             subscribe("events.*");
         }
@@ -98,7 +98,7 @@ class RouteCacheTest {
         router.subscribe(ACCOUNT, new Subscription(new Deaf(), subject, "", subject, false));
     }
 
-    /** Nothing is delivered here. */
+    /** A receiver that is only matched and gets no deliveries. */
     private static final class Deaf implements Receiver {
         @Override
         public boolean deliver(Subscription subscription, Message message) {

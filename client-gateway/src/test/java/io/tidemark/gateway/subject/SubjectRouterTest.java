@@ -3,7 +3,7 @@ package io.tidemark.gateway.subject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.interest.Links;
 import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.gateway.subject.interest.LocalInterest;
@@ -31,7 +31,7 @@ class SubjectRouterTest {
     private final Nodes nodes = new Nodes();
 
     @Test
-    void anotherMemberTakesWhatTheChosenOneRefuses() {
+    void anotherMemberGetsTheMessageIfTheChosenOneRefuses() {
         Member leaving = member();
         Member staying = member();
         leaving.hasLeft = true;
@@ -42,9 +42,9 @@ class SubjectRouterTest {
         assertThat(staying.taken).isEqualTo(1);
     }
 
-    /** Messages that come meanwhile find it, and what loops remember of their way stays good. */
+    /** Messages that arrive during the update still find the import, and the event loops' cached routes stay valid. */
     @Test
-    void aWayThatStaysIsNotTouched() {
+    void anUnchangedImportIsNotTouched() {
         router.imports(new AccountImports(List.of(way("x"), way("y")), Map.of()));
         long before = cache.account.interest().generation();
 
@@ -55,19 +55,19 @@ class SubjectRouterTest {
         assertThat(cache.account.interest().generation()).isEqualTo(before + 1);
     }
 
-    private static Way way(String subject) {
-        return new Way(ACCOUNT, subject, new SubjectImport("B", SubjectImport.mapper(subject, subject), null));
+    private static ImportRoute way(String subject) {
+        return new ImportRoute(ACCOUNT, subject, new SubjectImport("B", SubjectImport.mapper(subject, subject), null));
     }
 
     @Test
-    void nobodyHasItWhereAllRefuse() {
+    void aMessageIsUndeliveredIfAllMembersRefuse() {
         member().hasLeft = true;
 
         assertThat(publish()).isFalse();
     }
 
     @Test
-    void aMemberThatCameWhileTheOthersLeftTakesIt() {
+    void aMemberThatJoinedWhileTheOthersLeftGetsTheMessage() {
         Member leaving = member();
         leaving.hasLeft = true;
         leaving.onRefusal = this::member;
@@ -76,7 +76,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void anotherNodesMemberTakesItWhereNoneIsLeftHere() {
+    void aRemoteMemberGetsTheMessageIfNoLocalOneIsLeft() {
         router.links(nodes);
         member().hasLeft = true;
         router.remoteInterest("n2", new LocalInterest(ACCOUNT, "jobs", "q"), 1);
@@ -88,7 +88,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void aNodeWithoutALinkTakesNothing() {
+    void aNodeWithoutALinkGetsNoMessages() {
         router.links(nodes);
         router.remoteInterest("n2", new LocalInterest(ACCOUNT, "jobs", "q"), 1);
         router.remoteInterest("n2", new LocalInterest(ACCOUNT, "jobs", ""), 1);
@@ -98,7 +98,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void whatComesForMembersThatHaveGoneIsPassedOnButNotForEver() {
+    void aMessageForDepartedMembersIsForwardedUpToAHopLimit() {
         router.links(nodes);
         member().hasLeft = true;
         router.remoteInterest("n3", new LocalInterest(ACCOUNT, "jobs", "q"), 1);
@@ -112,14 +112,14 @@ class SubjectRouterTest {
     }
 
     @Test
-    void whatComesForAQueueGroupThatHasEndedIsCounted() {
+    void aMessageForAQueueGroupThatIsGoneIsCounted() {
         router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE));
 
         assertThat(router.undelivered()).isEqualTo(1);
     }
 
     @Test
-    void anotherMemberTakesWhatLinksRefuse() {
+    void anotherMemberGetsAMessageThatLinksRefuse() {
         behindAFullLink("n2", "q");
         behindAFullLink("n3", "q");
         Member here = member();
@@ -131,7 +131,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void whatAllLinksRefuseIsNotTakenAndIsCounted() {
+    void aMessageThatAllLinksRefuseIsUndeliveredAndCounted() {
         behindAFullLink("n2", "q");
         behindAFullLink("n3", "");
 
@@ -156,7 +156,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void anAccountThatAsksWithoutEndTakesNoAnswerFromAnother() {
+    void oneAccountsRequestFloodDoesNotEvictAnothersPendingReply() {
         Member asker = member();
         ImportReplies replies = new ImportReplies(router, () -> 0);
         replies.hear("SERVICE");
@@ -172,7 +172,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void eachOfSeveralAnswersStartsTheTimeAnew() {
+    void eachOfSeveralResponsesRestartsTheTimeout() {
         Member asker = member();
         AtomicLong now = new AtomicLong();
         ImportReplies replies = new ImportReplies(router, now::get);
@@ -194,7 +194,7 @@ class SubjectRouterTest {
     }
 
     @Test
-    void interestThatChangesIsThereAllTheTime() throws InterruptedException {
+    void interestStaysVisibleWhileItsWeightChanges() throws InterruptedException {
         router.links(nodes);
         router.remoteInterest("n2", new LocalInterest(ACCOUNT, "jobs", "q"), 1);
         Thread changes = new Thread(() -> {
@@ -238,7 +238,7 @@ class SubjectRouterTest {
         }
     }
 
-    /** Other nodes, which keep what they are sent. */
+    /** Fake remote nodes that record the messages sent to them. */
     private static final class Nodes implements Links {
         private final List<Delivery> sent = new ArrayList<>();
         private final Set<String> down = new HashSet<>();

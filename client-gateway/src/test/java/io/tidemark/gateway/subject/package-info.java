@@ -1,4 +1,4 @@
-/** Tests of the package. */
+/** Tests of subject routing. */
 @NullMarked
 package io.tidemark.gateway.subject;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients and leaf nodes send, damaged and in pieces. */
+/** Fuzzes the decoder with corrupt and fragmented input from clients and leaf nodes. */
 @Timeout(120)
 class NatsDecoderFuzzTest {
     private static final int MAX_LINE = 4096;
@@ -61,7 +61,7 @@ class NatsDecoderFuzzTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void headersAreLookedThrough(long seed) {
+    void corruptHeadersAreHandledWithoutThrowing(long seed) {
         List<byte[]> blocks = Fuzz.texts(
                 "NATS/1.0\r\nNats-Msg-Id: 1\r\nA:b\r\n\r\n", "NATS/1.0 503 No Responders\r\n\r\n", "NATS/1.0\r\n\r\n");
         Fuzz.damage(seed, blocks, 20_000, input -> {

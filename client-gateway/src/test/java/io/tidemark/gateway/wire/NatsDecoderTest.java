@@ -64,12 +64,12 @@ class NatsDecoderTest {
             new Publish("x", "", Bytes.EMPTY, Bytes.utf8("\r\n!")));
 
     @Test
-    void everyOperationIsCutOut() {
+    void everyOperationIsDecoded() {
         assertThat(decode(EVERYTHING)).isEqualTo(EXPECTED);
     }
 
     @Test
-    void everySplitInTwoGivesTheSame() {
+    void everySplitInTwoDecodesTheSame() {
         for (int at = 1; at < EVERYTHING.length(); at++) {
             assertThat(decode(EVERYTHING.substring(0, at), EVERYTHING.substring(at)))
                     .as("split at %s", at)
@@ -78,7 +78,7 @@ class NatsDecoderTest {
     }
 
     @Test
-    void singleBytesGiveTheSame() {
+    void singleBytesDecodeTheSame() {
         assertThat(decode(EVERYTHING.split(""))).isEqualTo(EXPECTED);
     }
 
@@ -110,7 +110,7 @@ class NatsDecoderTest {
                 "UNSUB 1 2 3~|BAD_ARGUMENTS",
                 "-ERR x~|CLIENT_ERROR"
             })
-    void malformedLinesSayWhatIsWrong(String input, ProtocolError expected) {
+    void malformedLinesGiveTheirProtocolError(String input, ProtocolError expected) {
         List<ClientOp> ops = decode(input.replace("~", "\r\n") + "PING\r\n");
 
         assertThat(ops).containsExactly(new Malformed(expected));
@@ -181,7 +181,7 @@ class NatsDecoderTest {
     }
 
     @Test
-    void aPayloadIsHeldOnlyAsFarAsItCame() {
+    void onlyTheReceivedPartOfAPayloadIsBuffered() {
         NatsDecoder decoder = new NatsDecoder(4096, 1 << 20);
 
         drain(decoder, "PUB a 1048576\r\nx");

@@ -29,14 +29,14 @@ class NatsHeadersTest {
     }
 
     @Test
-    void allAreTold() {
+    void allHeadersAreListed() {
         assertThat(NatsHeaders.all(BLOCK))
                 .isEqualTo(Map.of("Key", List.of("one ", "three"), "key", List.of("two"), "E", List.of("")));
         assertThat(NatsHeaders.all(Bytes.EMPTY)).isEmpty();
     }
 
     @Test
-    void linesAreTakenOut() {
+    void linesAreRemoved() {
         assertThat(NatsHeaders.without(BLOCK, Set.of("Key", "E")).utf8()).isEqualTo("NATS/1.0\r\nkey: two\r\n\r\n");
         assertThat(NatsHeaders.without(BLOCK, Set.of("Key", "E", "key"))).isEqualTo(Bytes.EMPTY);
         assertThat(NatsHeaders.without(Bytes.EMPTY, Set.of("Key"))).isEqualTo(Bytes.EMPTY);

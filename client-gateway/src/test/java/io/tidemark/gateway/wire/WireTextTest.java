@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class WireTextTest {
     @Test
-    void validTextIsItself() {
+    void validTextIsUnchanged() {
         for (String text : new String[] {"", "orders.new", "café.日本.😀", "a\ufffdb"}) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             assertThat(WireText.read(bytes, 0, bytes.length)).isEqualTo(text);
@@ -19,7 +19,7 @@ class WireTextTest {
     }
 
     @Test
-    void anyBytesComeOutAsTheyCameIn() {
+    void arbitraryBytesSurviveARoundTrip() {
         SplittableRandom random = new SplittableRandom(1);
         Set<String> texts = new HashSet<>();
         Set<String> inputs = new HashSet<>();

@@ -1,4 +1,4 @@
-/** Tests of the package. */
+/** Tests of the NATS wire protocol. */
 @NullMarked
 package io.tidemark.gateway.wire;
 

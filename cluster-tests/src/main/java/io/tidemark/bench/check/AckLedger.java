@@ -3,8 +3,8 @@ package io.tidemark.bench.check;
 import java.util.Arrays;
 
 /**
- * Which sequence each of a stream's messages was acknowledged with: one each, no two the same, and in the end those
- * from 1 to the number of messages, whoever published them.
+ * Records the sequence with which each message of a stream was acknowledged. Checks that each message has exactly one,
+ * that no two are equal, and that in the end they cover 1 to the number of messages, across all publishers.
  */
 public final class AckLedger {
     private static final int NONE = -1;
@@ -14,15 +14,15 @@ public final class AckLedger {
     private int acked;
     private int lastSequence;
 
-    /** A new stream, to which this many messages are published. */
+    /** A ledger for a new stream to which this many messages will be published. */
     public AckLedger(int messages) {
-        // Sequences beyond the number of messages come from messages stored twice.
+        // A sequence above the number of messages means that a message was stored twice.
         numberBySequence = new int[messages + 1];
         sequenceByNumber = new int[messages];
         Arrays.fill(numberBySequence, NONE);
     }
 
-    /** Takes an acknowledgement; fails if it contradicts an earlier one. */
+    /** Records an acknowledgement; fails if it contradicts an earlier one. */
     public void ack(long number, long sequence) {
         if (number < 0 || number >= sequenceByNumber.length) {
             throw new CheckFailed("an ack of message " + number + ", which wasn't published");
@@ -62,7 +62,7 @@ public final class AckLedger {
         return numberBySequence[(int) sequence];
     }
 
-    /** Fails unless every message was acknowledged, and so every sequence given. */
+    /** Fails unless every message was acknowledged, and so every sequence was assigned. */
     public void checkComplete() {
         if (acked != sequenceByNumber.length || lastSequence != acked) {
             throw new CheckFailed(acked + " of " + sequenceByNumber.length + " messages were acked, the last sequence"

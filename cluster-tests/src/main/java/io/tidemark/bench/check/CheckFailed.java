@@ -1,6 +1,6 @@
 package io.tidemark.bench.check;
 
-/** A server's answer is wrong: the run has no result. */
+/** Thrown if a server's response is wrong; the run then has no result. */
 public final class CheckFailed extends RuntimeException {
     public CheckFailed(String what) {
         super(what);

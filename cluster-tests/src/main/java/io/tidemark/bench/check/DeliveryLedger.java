@@ -3,7 +3,10 @@ package io.tidemark.bench.check;
 import io.tidemark.bench.wire.Message;
 import java.util.Arrays;
 
-/** What one consumer delivered of a new stream: each message once, in order, and with the bytes that were published. */
+/**
+ * Checks one consumer's deliveries from a new stream: each message once, in order, and with the bytes that were
+ * published.
+ */
 public final class DeliveryLedger {
     private static final int NONE = -1;
 
@@ -14,9 +17,9 @@ public final class DeliveryLedger {
     private long lastSequence;
 
     /**
-     * A new consumer.
+     * A ledger for a new consumer.
      *
-     * @param messages that were or will be published to the stream
+     * @param messages how many messages were or will be published to the stream
      */
     public DeliveryLedger(int messages, Payload payload) {
         this.payload = payload;
@@ -24,7 +27,7 @@ public final class DeliveryLedger {
         Arrays.fill(numberBySequence, NONE);
     }
 
-    /** Takes a delivery; fails if it isn't the next one. */
+    /** Records a delivery; fails if it isn't the next one. */
     public void take(Message message) {
         subject.read(message.buffer(), message.replyStart(), message.replyEnd());
         long sequence = subject.streamSequence();
@@ -44,7 +47,7 @@ public final class DeliveryLedger {
         return delivered;
     }
 
-    /** Fails unless all was delivered that was acked, from a message number on, each at the sequence of its ack. */
+    /** Fails unless every acked message from {@code firstNumber} on was delivered, each at the sequence of its ack. */
     public void checkAgainst(AckLedger acks, int firstNumber) {
         int expected = 0;
         for (int sequence = 1; sequence < numberBySequence.length; sequence++) {

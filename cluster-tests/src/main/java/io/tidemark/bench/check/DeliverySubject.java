@@ -13,7 +13,7 @@ public final class DeliverySubject {
 
     private final long[] tokens = new long[TOKENS];
 
-    /** Reads one; fails if it isn't of this form. */
+    /** Parses a subject; fails if it doesn't have this form. */
     public void read(byte[] bytes, int start, int end) {
         int token = 0;
         int tokenStart = start;
@@ -33,7 +33,7 @@ public final class DeliverySubject {
         }
     }
 
-    /** How often the message was delivered, this time included. */
+    /** The message's delivery count, including this delivery. */
     public long delivered() {
         return tokens[DELIVERED];
     }

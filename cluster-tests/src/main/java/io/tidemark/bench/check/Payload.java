@@ -7,9 +7,12 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** The payload of each message, a function of its number: the number in eight bytes, then noise that depends on it. */
+/**
+ * Generates and verifies payloads. Each is a function of the message's number: the number in eight bytes, then
+ * pseudo-random bytes that depend on it.
+ */
 public final class Payload {
-    /** The number takes these. */
+    /** The size of the message number. */
     public static final int MIN_BYTES = Long.BYTES;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -50,7 +53,7 @@ public final class Payload {
         return (int) (number * 0x9E3779B97F4A7C15L >>> 40) & PLACES - 1;
     }
 
-    /** The number of the message whose payload this is; fails if it isn't one, to the last byte. */
+    /** Returns the message number in the payload; fails unless every byte matches that number. */
     public long check(Message message) {
         byte[] bytes = message.buffer();
         int start = message.payloadStart();

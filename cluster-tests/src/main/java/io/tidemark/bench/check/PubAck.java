@@ -18,7 +18,7 @@ public final class PubAck {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads one; fails if it is an error, names another stream or isn't an acknowledgement at all. */
+    /** Parses a response; fails if it is an error, names another stream or isn't an acknowledgement. */
     public void read(Message message, byte[] stream) {
         byte[] bytes = message.buffer();
         int start = message.payloadStart();
@@ -56,7 +56,7 @@ public final class PubAck {
         }
     }
 
-    /** Behind a string with its quotes, or behind a number or word. */
+    /** The offset after a quoted string, a number or a literal. */
     private static int valueEnd(byte[] bytes, int start, int end) {
         if (start < end && bytes[start] == '"') {
             int quote = indexOf('"', bytes, start + 1, end);

@@ -1,6 +1,6 @@
 /**
- * What judges a run: each class fails on what a correct server can't have sent. Messages in, a verdict out; one thread uses
- * them, and they allocate nothing per message.
+ * The checks of a benchmark run: each class fails on a response that a correct server can't have sent. They are used by
+ * one thread and allocate nothing per message.
  */
 @NullMarked
 package io.tidemark.bench.check;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Activities side by side. */
+/** Runs several activities concurrently, until all are done. */
 public record AllOf(List<? extends Activity> activities) implements Activity {
     @Override
     public void turn() throws IOException {

@@ -43,12 +43,12 @@ public final class Api {
         return Connection.ascii(API + request);
     }
 
-    /** Asks {@code $JS.API.…}; the answer may be an error. */
+    /** Sends a request to {@code $JS.API.…}; the reply may be an error. */
     public Reply ask(String request, String json, Duration limit) throws IOException {
         return send(API + request, json, limit);
     }
 
-    /** Publishes and waits for the answer, which may be an error; that nobody is there is one, too. */
+    /** Publishes and waits for the reply, which may be an error; "no responders" counts as one. */
     public Reply send(String subject, String body, Duration limit) throws IOException {
         answer = null;
         requests++;
@@ -62,7 +62,7 @@ public final class Api {
         return new Reply(Objects.requireNonNull(answer));
     }
 
-    /** Asks, and fails if the answer is an error. */
+    /** Sends an API request, and fails if the reply is an error. */
     public Reply request(String subject, String json) throws IOException {
         return ask(subject, json, TIMEOUT).orFail(subject);
     }
@@ -84,7 +84,7 @@ public final class Api {
         streams.add(name);
     }
 
-    /** Deletes those that were created here. */
+    /** Deletes the streams that this instance created. */
     void deleteStreams() throws IOException {
         for (String name : streams) {
             request("STREAM.DELETE." + name, "");
@@ -92,7 +92,10 @@ public final class Api {
         streams.clear();
     }
 
-    /** Waits until a new stream takes the subject: nats-server may answer a create before this node knows. Nothing is stored. */
+    /**
+     * Waits until a new stream listens on the subject, because nats-server may answer a create before this node knows
+     * of the stream. The probe stores nothing.
+     */
     void awaitTaken(String subject) throws IOException {
         byte[] refused = Connection.ascii("NATS/1.0\r\nNats-Expected-Stream: another\r\n\r\n");
         for (int tries = 0; tries < MAX_PROBES; tries++) {
@@ -116,7 +119,7 @@ public final class Api {
     /**
      * Creates a consumer.
      *
-     * @param config the fields of its configuration, but the name
+     * @param config the fields of its configuration, except the name
      */
     public Reply createConsumer(String stream, String name, String config) throws IOException {
         return request("CONSUMER.CREATE." + stream + "." + name, consumerJson(stream, name, config));

@@ -18,7 +18,7 @@ public final class Bucket {
     private final Target target;
     private final Payload payload;
 
-    /** To hold {@code puts} values, each key's latest. */
+    /** A bucket that will receive {@code puts} values and keeps the latest of each key. */
     public Bucket(String name, int puts, Payload payload) {
         this.name = name;
         this.puts = puts;

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Subscribes, unsubscribes and asks {@code /healthz} again and again, on a thread of its own, and notes its longest wait. */
+/**
+ * Measures a node's responsiveness: repeatedly subscribes, unsubscribes and requests {@code /healthz} on its own
+ * thread, and records the longest wait.
+ */
 public final class Bystander implements Closeable {
     private final Node node;
     private final PlainClient client;
@@ -32,7 +35,7 @@ public final class Bystander implements Closeable {
         return longest;
     }
 
-    /** Ends the asking. */
+    /** Stops the requests and returns the longest wait. */
     public long longestWaitNanos() throws IOException {
         isOver = true;
         try {

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** What a run measured: numbers with names that end in their unit, in the order of the table. */
+/** The results of a run: values whose names end in their unit, in table order. */
 public final class Figures {
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -16,8 +16,7 @@ public final class Figures {
         return this;
     }
 
-    /** The median and the 99th percentile, in milliseconds. */
-    /** For latencies in nanoseconds, precise to 1 %. */
+    /** A histogram for latencies in nanoseconds, precise to 1 %. */
     public static Histogram newHistogram() {
         return new Histogram(2);
     }
@@ -29,6 +28,7 @@ public final class Figures {
         return latencies.getValueAtPercentile(percent);
     }
 
+    /** Adds the median and the 99th percentile, in milliseconds. */
     public Figures put(Histogram latencies) {
         return put("p50 ms", percentile(latencies, 50) / NANOS_PER_MILLI)
                 .put("p99 ms", percentile(latencies, 99) / NANOS_PER_MILLI);

@@ -1,13 +1,13 @@
 package io.tidemark.bench.client;
 
 /**
- * How much of what.
+ * The parameters of a run's load.
  *
- * @param operations messages, requests or whatever the scenario does
- * @param payloadBytes of a message
- * @param window messages of a connection that may wait for their ack
- * @param connections of publishers
- * @param idleSeconds for which nothing is done, where that is measured
+ * @param operations the number of messages, requests or other operations of the scenario
+ * @param payloadBytes the payload size of a message
+ * @param window the maximum number of unacked messages per connection
+ * @param connections the number of publishing connections
+ * @param idleSeconds the length of the idle period, in scenarios that measure one
  */
 public record Load(int operations, int payloadBytes, int window, int connections, int idleSeconds) {
     public Load withOperations(int count) {

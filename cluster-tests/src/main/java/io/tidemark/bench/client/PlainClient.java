@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/** A client that waits for each answer, and takes so little memory that there can be thousands. */
+/** A blocking client that uses so little memory that thousands can run at once. */
 public final class PlainClient implements Closeable {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -32,7 +32,7 @@ public final class PlainClient implements Closeable {
         await("PONG");
     }
 
-    /** Reads on until a line begins so. */
+    /** Reads until a line starts with this prefix. */
     public void await(String beginning) throws IOException {
         for (String line = line(); !line.startsWith(beginning); line = line()) {
             if (line.startsWith("-ERR")) {

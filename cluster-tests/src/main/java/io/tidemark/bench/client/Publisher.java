@@ -10,8 +10,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Publishes a part of a run's messages on one connection, with at most a window of them waiting for their acks, which
- * it checks. Message {@code n} goes to target {@code n} modulo the number of targets.
+ * Publishes part of a run's messages on one connection, with at most a window of them in flight, and checks their acks.
+ * Message {@code n} goes to target {@code n} modulo the number of targets.
  */
 public final class Publisher implements Activity {
     private final Connection connection;
@@ -54,7 +54,7 @@ public final class Publisher implements Activity {
         connection.subscribe(prefix + "*", this::take);
     }
 
-    /** All messages of a new stream, on one connection. */
+    /** A publisher of all messages of a new stream, on one connection. */
     public static Publisher toOne(Connection connection, Target target, Payload payload, int window, int count) {
         return new Publisher(connection, List.of(target), payload, Figures.newHistogram(), window, 0, 1, count);
     }
@@ -94,7 +94,7 @@ public final class Publisher implements Activity {
         return sent;
     }
 
-    /** From a publish to its ack. */
+    /** The times from publish to ack. */
     public Histogram latencies() {
         return latencies;
     }

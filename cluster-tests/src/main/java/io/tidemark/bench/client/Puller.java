@@ -6,7 +6,10 @@ import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 
-/** Pulls messages of a consumer, checks them, and acks each where the consumer wants that; the last ack is confirmed. */
+/**
+ * Pulls messages from a consumer, checks them, and acks each if the consumer requires acks. Waits for confirmation of
+ * the last ack.
+ */
 public final class Puller implements Activity {
     private static final String INBOX = "_INBOX.pull";
     private static final String CONFIRMED = "_INBOX.confirmed";
@@ -26,11 +29,11 @@ public final class Puller implements Activity {
     private boolean confirmed;
 
     /**
-     * Pulls from a consumer that exists.
+     * Pulls from an existing consumer.
      *
-     * @param messages to be pulled in all
-     * @param batch as many are waited for at a time
-     * @param refillAt asks for the next when only so many are still to come
+     * @param messages the total number to pull
+     * @param batch the maximum number requested and not yet delivered
+     * @param refillAt the next pull is sent when only this many are outstanding
      */
     public Puller(
             Connection connection,

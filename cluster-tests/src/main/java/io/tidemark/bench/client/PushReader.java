@@ -5,7 +5,7 @@ import io.tidemark.bench.wire.Activity;
 import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 
-/** Creates a push consumer without acks, takes what it delivers, checks it, and answers its flow control. */
+/** Creates a push consumer without acks, checks its deliveries, and responds to its flow control. */
 public final class PushReader implements Activity {
     private static final String CONSUMER = "C";
     private static final String CREATED = "_INBOX.created";
@@ -26,9 +26,9 @@ public final class PushReader implements Activity {
     /**
      * Reads a stream's messages.
      *
-     * @param filter of subjects
+     * @param filter the subject filter
      * @param deliverPolicy "all" or "last_per_subject"
-     * @param messages that makes
+     * @param messages the number of messages expected
      */
     public PushReader(
             Connection connection,
@@ -68,7 +68,7 @@ public final class PushReader implements Activity {
         deliveries.take(message);
     }
 
-    /** Flow control asks for an answer by a reply subject, or by a header of a heartbeat. */
+    /** Flow control requests a response through a reply subject, or through a header of a heartbeat. */
     private void answer(Message status) {
         if (status.hasReply()) {
             connection.answer(status, NOTHING);

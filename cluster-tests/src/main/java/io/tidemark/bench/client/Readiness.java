@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until a cluster that was just started does what it is for. */
+/** Waits until a newly started cluster can serve JetStream requests. */
 public final class Readiness {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -15,7 +15,7 @@ public final class Readiness {
 
     private Readiness() {}
 
-    /** Returns when each node takes a stream with a replica on every node. */
+    /** Returns once a stream with a replica on every node can be created through each node. */
     public static void await(Cluster cluster) throws IOException {
         long deadlineAt = System.nanoTime() + LIMIT.toNanos();
         for (int node = 0; node < cluster.nodes().size(); node++) {
@@ -31,7 +31,7 @@ public final class Readiness {
         }
     }
 
-    /** Empty if it works. */
+    /** Returns the error; empty on success. */
     private static String tryOut(int port, int replicas) {
         try (EventLoop loop = new EventLoop()) {
             Api api = new Api(loop, loop.connect(port));
@@ -47,7 +47,7 @@ public final class Readiness {
         return answer.failed() ? answer.text() : "";
     }
 
-    /** Between two tries. */
+    /** Sleeps briefly between two attempts. */
     public static void pause() throws IOException {
         try {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

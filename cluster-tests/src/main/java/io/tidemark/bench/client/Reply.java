@@ -4,7 +4,7 @@ import io.tidemark.bench.check.CheckFailed;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A JSON answer of the API, of which single fields are read: the first of their name, at whatever depth. */
+/** A JSON response of the API. Field lookups return the first field of that name, at any depth. */
 public record Reply(String text) {
     public boolean failed() {
         return text.contains("\"error\":");
@@ -24,7 +24,7 @@ public record Reply(String text) {
         return matcher.find() ? matcher.group(1) : "";
     }
 
-    /** The number of a field; fails if it is missing. */
+    /** The value of a numeric field; fails if it is missing. */
     public long numberOf(String field) {
         Matcher matcher = Pattern.compile('"' + field + "\"\\s*:\\s*(-?\\d+)").matcher(text);
         if (!matcher.find()) {

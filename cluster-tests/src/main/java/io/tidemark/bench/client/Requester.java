@@ -6,7 +6,7 @@ import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 import org.HdrHistogram.Histogram;
 
-/** Sends requests, each after the answer to the one before. */
+/** Sends requests one at a time, each after the response to the previous one. */
 public final class Requester implements Activity {
     /** The requests of a scenario, by number. */
     public interface Requests {

@@ -9,8 +9,8 @@ import io.tidemark.bench.wire.Message;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes at a steady rate with message ids, and publishes again what isn't acked in time or is refused, as an
- * application does that must not lose anything. Every message must be acked in the end, at a sequence of its own.
+ * Publishes at a steady rate with message ids, and retries messages that time out or are rejected, like an application
+ * that must not lose any. Every message must eventually be acked, each with its own sequence.
  */
 public final class RetryingPublisher implements Activity {
     private static final long INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(500);

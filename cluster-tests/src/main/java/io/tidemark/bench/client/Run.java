@@ -12,7 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 
-/** One run of a scenario on a cluster: its load, its connections, and the measuring. */
+/** One run of a scenario on a cluster: holds its load and its connections, and takes the measurements. */
 public final class Run implements Closeable {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -30,7 +30,7 @@ public final class Run implements Closeable {
     /**
      * Connects to the cluster's first node.
      *
-     * @param stream what streams of this run are called, or begin with
+     * @param stream the name, or name prefix, of this run's streams
      */
     public Run(Cluster cluster, Load load, String stream) throws IOException {
         this.cluster = cluster;
@@ -65,7 +65,7 @@ public final class Run implements Closeable {
         return loop.connect(node.port());
     }
 
-    /** Gives up the first connection, and with it the API: its node will go. */
+    /** Closes the first connection, which the API uses, because its node is about to be killed. */
     public void disconnectFirst() throws IOException {
         loop.disconnect(first);
     }
@@ -76,7 +76,7 @@ public final class Run implements Closeable {
         prepare(Activity.until(connection::inStep, "no answer to a ping"));
     }
 
-    /** Lets the time pass, and answers the servers meanwhile. */
+    /** Waits for this long, and keeps answering the servers meanwhile. */
     public void pause(Duration time) throws IOException {
         long endAtNanos = System.nanoTime() + time.toNanos();
         loop.run(Activity.until(() -> System.nanoTime() > endAtNanos, "waiting"), time.plus(LIMIT));
@@ -88,10 +88,10 @@ public final class Run implements Closeable {
     }
 
     /**
-     * Runs the work: operations a second, and what one of them cost. To the bytes on disk belongs what the servers
-     * left in memory.
+     * Runs the activity and measures operations per second and the cost of one operation. The disk bytes include data
+     * that the servers left in the page cache.
      *
-     * @param operation what is counted: "msg", in the figures' names
+     * @param operation the unit in the results' names, such as "msg"
      */
     public Figures measure(String operation, long count, Activity activity) throws IOException {
         DiskUse disk = DiskUse.afterSync();
@@ -116,7 +116,7 @@ public final class Run implements Closeable {
         return raft.entries() == 0 ? figures : figures.put(operation + "/Raft entry", (double) count / raft.entries());
     }
 
-    /** Deletes what the run has stored, so that the next one finds the servers as this one did: with room, and led alike. */
+    /** Deletes the run's streams, so that the next run starts with the same free space and distribution of leaders. */
     public void clear() throws IOException {
         api.deleteStreams();
     }

@@ -4,7 +4,7 @@ import io.tidemark.bench.check.AckLedger;
 import io.tidemark.bench.wire.Connection;
 import java.util.List;
 
-/** A new stream that is published to, and what was acknowledged so far. */
+/** A new stream to publish to, with the ledger of its acks. */
 public final class Target {
     private final byte[][] subjects;
     private final byte[] stream;
@@ -18,7 +18,7 @@ public final class Target {
     /**
      * A stream with subjects that are published to in turn.
      *
-     * @param messages that will be published
+     * @param messages how many will be published
      */
     Target(String stream, int messages, List<String> subjects) {
         this.stream = Connection.ascii(stream);
@@ -26,7 +26,7 @@ public final class Target {
         ledger = new AckLedger(messages);
     }
 
-    /** Where a message goes. */
+    /** The subject for the message with this number. */
     byte[] subject(int number) {
         return subjects[number % subjects.length];
     }

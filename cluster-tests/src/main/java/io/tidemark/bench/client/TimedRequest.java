@@ -11,7 +11,10 @@ import java.util.UUID;
 import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
 
-/** Some requests in a row, round after round, for as long as something else goes on. None of them may be refused. */
+/**
+ * Repeats a sequence of requests in rounds while other activities run, and records how long each round takes. Fails if
+ * a request is rejected.
+ */
 public final class TimedRequest implements Activity {
     /** @param messageId empty for none */
     public record Step(String subject, String messageId, String body) {
@@ -26,13 +29,13 @@ public final class TimedRequest implements Activity {
     private final long gapNanos;
     private final IntFunction<List<Step>> stepsOf;
     private final Histogram latencies = Figures.newHistogram();
-    /** The first one is under way. */
+    /** The remaining steps of the round; the first is in flight. */
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
     private long begunAtNanos;
     private int rounds;
 
-    /** @param gap at least between the beginnings of two rounds */
+    /** @param gap the minimum time between the starts of two rounds */
     public TimedRequest(Connection connection, String name, Duration gap, IntFunction<List<Step>> stepsOf) {
         this.connection = connection;
         this.name = name;
@@ -52,7 +55,7 @@ public final class TimedRequest implements Activity {
         return sum;
     }
 
-    /** Of whole rounds. */
+    /** The latencies of whole rounds. */
     public Histogram latencies() {
         return latencies;
     }

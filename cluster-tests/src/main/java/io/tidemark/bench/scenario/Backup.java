@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Takes a stream's backup as fast as it comes, and throws it away. */
+/** Downloads a stream's backup as fast as the server sends it, and discards it. */
 public final class Backup implements Activity {
     private static final String CHUNKS = "_INBOX.backup.chunks";
     private static final String ANSWER = "_INBOX.backup.answer";
@@ -40,7 +40,7 @@ public final class Backup implements Activity {
                 Api.subject("STREAM.SNAPSHOT." + stream), Connection.ascii(ANSWER), -1, request, request.length);
     }
 
-    /** How much of their rate sixteen publishers that wait for their acks keep while their stream is backed up. */
+    /** Measures how much of their throughput sixteen synchronous publishers keep while their stream is backed up. */
     static Figures besidePublishers(Run run) throws IOException {
         Backlog.publish(run, 3, 5 * run.load().operations());
         Connection connection = run.connect();

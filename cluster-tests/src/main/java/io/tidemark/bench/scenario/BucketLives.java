@@ -10,7 +10,7 @@ import io.tidemark.bench.wire.Connection;
 import io.tidemark.bench.wire.Message;
 import java.io.IOException;
 
-/** Buckets of three replicas that are created, given their keys one by one, and removed. */
+/** Creates buckets of three replicas, puts their keys one by one, and deletes them. */
 record BucketLives(String prefix) implements Requester.Requests {
     private static final int NEIGHBOURS = 16;
     private static final int KEYS = 20;
@@ -21,7 +21,7 @@ record BucketLives(String prefix) implements Requester.Requests {
         return run.measure("op", lives, new Requester(run.connect(), lives * STEPS, new BucketLives(run.stream())));
     }
 
-    /** Beside so many other streams that Tidemark's buckets join groups that run already. */
+    /** Runs with enough other streams that Tidemark's buckets join existing Raft groups. */
     static Figures amongOthers(Run run) throws IOException {
         for (int i = 0; i < NEIGHBOURS; i++) {
             run.api().createStream("NEIGHBOUR" + i, 3, "");

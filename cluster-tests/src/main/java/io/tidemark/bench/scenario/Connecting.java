@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Clients that connect one after the other, subscribe, and stay. */
+/** Clients connect one after another, subscribe, and stay connected. */
 final class Connecting implements Activity {
     private static final int MAX_CLIENTS = 9000;
     private static final int TIMEOUT_MILLIS = 10_000;

@@ -13,10 +13,10 @@ import java.io.IOException;
 final class CorePublish {
     private CorePublish() {}
 
-    /** A subscriber that is further behind would be cut off as slow. */
+    /** A subscriber that lags more would be disconnected as a slow consumer. */
     private static final int MAX_BEHIND = 1 << 14;
 
-    /** As cheap as a message is here, a run of one for each would be over at once. */
+    /** Core messages are so cheap that a run with one per operation would be too short to measure. */
     private static final int MESSAGES_PER_OPERATION = 10;
 
     private static final String SUBJECT = "core.one";
@@ -26,7 +26,7 @@ final class CorePublish {
         return run(run, run.connect());
     }
 
-    /** The subscriber is a client of another node than the publisher. */
+    /** The subscriber and the publisher are connected to different nodes. */
     static Figures across(Run run) throws IOException {
         return run(run, run.connect(run.cluster().nodes().get(1)));
     }
@@ -39,7 +39,9 @@ final class CorePublish {
         return run.measure("msg", messages, stream);
     }
 
-    /** Publishes until the subscriber hears it: then its earlier subscriptions are known, too. */
+    /**
+     * Publishes until the subscriber receives a probe, which shows that its earlier subscriptions have propagated too.
+     */
     private static final class Probe implements Activity {
         private static final long PAUSE_NANOS = 10_000_000;
 

@@ -10,7 +10,7 @@ import io.tidemark.bench.wire.Message;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Requests to a service on another connection that sends back what it gets. */
+/** Requests to an echo service on another connection. */
 final class CoreRequest {
     private CoreRequest() {}
 

@@ -11,8 +11,8 @@ import io.tidemark.bench.wire.Message;
 import java.io.IOException;
 
 /**
- * Creating things by the API, each after the one before. They are deleted again, which isn't measured: what a warm-up has
- * made costs the measured run nothing.
+ * Creates streams or consumers through the API, one at a time. They are deleted afterwards, unmeasured, so that the
+ * warm-up's assets don't slow down the measured run.
  */
 enum Creation implements Scenario.Work {
     /** Streams with a replica on each node. */
@@ -33,7 +33,7 @@ enum Creation implements Scenario.Work {
         }
     },
 
-    /** Durable, of one stream with a replica on each node. */
+    /** Durable consumers of one stream with a replica on each node. */
     CONSUMERS {
         @Override
         String subject(String stream, String name) {

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Thousands of clients with a hundred subscriptions each come to one node, the pages are read, another node restarts, and all
- * leave at once. A {@link Bystander} waits for answers meanwhile.
+ * Thousands of clients with a hundred subscriptions each connect to one node, the monitoring endpoints are read,
+ * another node restarts, and all clients disconnect at once. A {@link Bystander} measures responsiveness meanwhile.
  */
 final class Crowd {
     private static final int SUBSCRIPTIONS = 100;
@@ -37,7 +37,7 @@ final class Crowd {
         node = run.cluster().nodes().get(0);
     }
 
-    /** @param isAlike all listen to the same subjects, else each to its own */
+    /** @param isAlike whether all clients subscribe to the same subjects, rather than each to its own */
     static Scenario.Work of(boolean isAlike) {
         return run -> new Crowd(run, isAlike).measure();
     }
@@ -89,7 +89,10 @@ final class Crowd {
         }
     }
 
-    /** Until the restarted node knows all that the first one does: as many subscriptions, or all subjects. */
+    /**
+     * Restarts another node, and waits until it knows all of the first node's interest: as many subscriptions, or all
+     * subjects.
+     */
     private void rejoin() throws IOException {
         Node other = run.cluster().nodes().get(1);
         other.kill();

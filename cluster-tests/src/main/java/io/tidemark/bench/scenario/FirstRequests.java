@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 
-/** What a new user waits for: a node's start without data, until it has answered, and the first things that are created. */
+/**
+ * The delays that a new user sees: from starting an empty node to its first response, and creating the first streams
+ * and consumer.
+ */
 final class FirstRequests {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final double NANOS_PER_MILLI = 1e6;

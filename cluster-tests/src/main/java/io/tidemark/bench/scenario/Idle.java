@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * What replicated streams cost that nobody uses.
+ * The cost of idle replicated streams.
  *
- * @param streams of three replicas, empty; fewer where the run has fewer operations
+ * @param streams the number of empty streams of three replicas; capped at the run's number of operations
  */
 record Idle(int streams) implements Scenario.Work {
     private static final int SETTLE_SECONDS = 5;

@@ -15,7 +15,7 @@ import java.io.IOException;
 
 /** Key-value work on a bucket of three replicas with up to 10,000 keys. */
 enum KeyValue implements Scenario.Work {
-    /** Values under all keys in turn, a window of them waiting for acks. */
+    /** Puts values under all keys in turn, with a window of puts in flight. */
     PUT {
         @Override
         Figures run(Run run, Bucket bucket) throws IOException {
@@ -26,7 +26,7 @@ enum KeyValue implements Scenario.Work {
         }
     },
 
-    /** The value of a key, each after the one before. */
+    /** Gets the values of keys, one request at a time. */
     GET {
         @Override
         Figures run(Run run, Bucket bucket) throws IOException {
@@ -56,7 +56,7 @@ enum KeyValue implements Scenario.Work {
         }
     },
 
-    /** The latest value of every key. */
+    /** Reads the latest value of every key. */
     WATCH {
         @Override
         Figures run(Run run, Bucket bucket) throws IOException {

@@ -43,7 +43,7 @@ final class LeaderLoss {
                 .put("published again", publisher.resent());
     }
 
-    /** Every acked message is there, at its sequence. */
+    /** Checks that every acked message is stored at its sequence. */
     private static void checkStored(Run run, Node survivor, Target target, Payload payload, int messages)
             throws IOException {
         DeliveryLedger deliveries = new DeliveryLedger(messages, payload);
@@ -52,7 +52,7 @@ final class LeaderLoss {
         deliveries.checkAgainst(target.ledger(), 0);
     }
 
-    /** Kills a node when so many messages are acked. */
+    /** Kills a node once {@code after} messages are acked. */
     private record Kill(Node node, RetryingPublisher publisher, int after) implements Activity {
         @Override
         public void turn() {

@@ -11,7 +11,10 @@ import io.tidemark.bench.wire.Activity;
 import java.io.IOException;
 import org.HdrHistogram.Histogram;
 
-/** The time from a publish until a pull that waits has the message. Each is published once the one before has arrived. */
+/**
+ * Measures the time from a publish to its delivery to a waiting pull. Each message is published after the previous one
+ * has arrived.
+ */
 final class LoneDeliveries implements Activity {
     private final Publisher publisher;
     private final Puller puller;

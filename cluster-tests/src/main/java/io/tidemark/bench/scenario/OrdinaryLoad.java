@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
- * Small, independent operations, each at its own pace: publishes with ids, jobs that are taken and acked, puts, requests, readers
- * and buckets that come and go.
+ * A mix of small, independent operations, each at its own rate: publishes with ids, work queue jobs, key-value puts,
+ * requests, and short-lived consumers and buckets.
  */
 record OrdinaryLoad(int replicas) implements Scenario.Work {
     private static final String VALUE = "x".repeat(300);
@@ -66,7 +66,7 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
                 .put("bucket made, used, removed ms", Figures.percentile(tenant.latencies(), 50) / 1e6);
     }
 
-    /** Reads the last of some orders, and goes away without saying so. */
+    /** Creates a consumer, reads the latest matching order, and abandons the consumer without deleting it. */
     private static List<Step> reader(String stream, int number) {
         String name = "r" + number;
         String config = "\"filter_subject\":\"%s.%d.*\",\"deliver_policy\":\"last\",\"ack_policy\":\"explicit\""
@@ -85,7 +85,7 @@ record OrdinaryLoad(int replicas) implements Scenario.Work {
         return steps;
     }
 
-    /** Takes each job once and in order, by a pull that waits, and has its ack confirmed. */
+    /** Receives each job once and in order through a waiting pull, and asks for confirmation of its ack. */
     private static final class Worker {
         private final Histogram latencies = Figures.newHistogram();
         private final ArrayDeque<Long> publishedAt = new ArrayDeque<>();

@@ -14,11 +14,11 @@ import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
 
 /**
- * Publishing to new streams, acknowledged.
+ * Publishes to new streams, with acks.
  *
- * @param replicas of each stream
- * @param streams that the messages go to in turn
- * @param shape what differs from the load asked for
+ * @param replicas the replica count of each stream
+ * @param streams the number of streams, which receive the messages in turn
+ * @param shape adjusts the load given on the command line
  */
 record Publish(int replicas, int streams, UnaryOperator<Load> shape) implements Scenario.Work {
     @Override

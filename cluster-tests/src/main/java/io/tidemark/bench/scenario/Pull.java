@@ -9,15 +9,15 @@ import io.tidemark.bench.server.Node;
 import io.tidemark.bench.wire.Connection;
 import java.io.IOException;
 
-/** Reading a full stream of three replicas by pulls. */
+/** Reads a prefilled stream of three replicas with pull requests. */
 enum Pull implements Scenario.Work {
-    /** 100 at a time, the next when those have come, each acked. */
+    /** Pulls 100 at a time, the next batch when those have arrived, and acks each message. */
     ACKED(Pull.WITH_ACKS, 100, 0, true),
 
-    /** As clients read in order: without acks, 500 at a time, more when half of those have come. */
+    /** Like an ordered consumer: no acks, 500 at a time, more when half of those have arrived. */
     ORDERED(Pull.WITHOUT_ACKS, 500, 250, false);
 
-    /** Acks of the slowest server still come in time. */
+    /** The ack wait is long enough for the slowest server. */
     static final String WITH_ACKS = "\"durable_name\":\"C\",\"ack_policy\":\"explicit\",\"ack_wait\":120000000000";
 
     static final String WITHOUT_ACKS = "\"ack_policy\":\"none\",\"mem_storage\":true,\"num_replicas\":1,"

@@ -7,7 +7,7 @@ import io.tidemark.bench.client.PushReader;
 import io.tidemark.bench.client.Run;
 import java.io.IOException;
 
-/** Reading a stream of three replicas that is full, pushed with flow control. */
+/** Reads a prefilled stream of three replicas through a push consumer with flow control. */
 final class Push {
     private Push() {}
 

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * All nodes are ended and started again, with a stream of five messages per operation: a million by default.
+ * Stops and restarts all nodes, with a stream of five messages per operation: a million by default.
  *
- * @param replicas of the stream
+ * @param replicas the stream's replica count
  */
 record Restart(int replicas) implements Scenario.Work {
     private static final int MESSAGES_PER_OPERATION = 5;
@@ -44,7 +44,7 @@ record Restart(int replicas) implements Scenario.Work {
                 .put("stop s", (startAt - stopAt) / NANOS_PER_SECOND);
     }
 
-    /** Publishes until a message is acked; its sequence. */
+    /** Publishes until a message is acked, and returns its sequence. */
     private static long firstAck(Cluster cluster, String stream) throws IOException {
         long deadlineAt = System.nanoTime() + LIMIT.toNanos();
         while (true) {
@@ -66,7 +66,7 @@ record Restart(int replicas) implements Scenario.Work {
         }
     }
 
-    /** Every message is there that was acked before. */
+    /** Checks that every message acked before the restart is still stored. */
     private static void checkStored(Run before, Backlog backlog) throws IOException {
         Readiness.await(before.cluster());
         try (Run run = new Run(before.cluster(), before.load(), before.stream())) {

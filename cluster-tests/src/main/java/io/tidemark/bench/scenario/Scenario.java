@@ -5,19 +5,19 @@ import io.tidemark.bench.client.Run;
 import java.io.IOException;
 
 /**
- * One kind of work that servers are compared by.
+ * A workload on which servers are compared.
  *
- * @param name short, as it is written after {@code --only}
- * @param about what is done, in one line
- * @param nodes how many servers make the cluster that it runs on
- * @param messagesPerOperation as many messages one operation counts for, so that all take about as long
- * @param warmsUp whether the same work done before makes a difference that isn't to be measured
+ * @param name the short name used with {@code --only}
+ * @param about a one-line description
+ * @param nodes the size of the cluster
+ * @param messagesPerOperation how many messages one operation counts as, so that all scenarios take about equally long
+ * @param warmsUp whether the workload is run once unmeasured, to exclude warm-up effects
  */
 public record Scenario(String name, String about, int nodes, int messagesPerOperation, boolean warmsUp, Work work) {
-    /** What a scenario does. */
+    /** The body of a scenario. */
     @FunctionalInterface
     public interface Work {
-        /** Does it; fails if an answer is wrong or missing. */
+        /** Runs the workload; fails if a response is wrong or missing. */
         Figures run(Run run) throws IOException;
     }
 }

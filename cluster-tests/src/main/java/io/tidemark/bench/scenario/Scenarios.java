@@ -13,7 +13,7 @@ public final class Scenarios {
 
     private Scenarios() {}
 
-    /** The ones that differ by nature. */
+    /** The default scenarios, each a different kind of workload. */
     public static List<Scenario> main() {
         UnaryOperator<Load> asked = UnaryOperator.identity();
         UnaryOperator<Load> sync = load -> load.withWindow(1).withConnections(1);
@@ -72,7 +72,7 @@ public final class Scenarios {
                 cold("restart-r1", "R1: restart with a million messages", 1, 1, new Restart(1)));
     }
 
-    /** Families: one figure over another. */
+    /** Scenario families, which vary one parameter, and other variants that run only if named. */
     public static List<Scenario> families() {
         List<Scenario> all = new ArrayList<>();
         for (int replicas : new int[] {3, 1}) {
@@ -129,7 +129,7 @@ public final class Scenarios {
         return new Scenario(name, about, nodes, messagesPerOperation, true, work);
     }
 
-    /** Its first seconds are what is measured, or nothing is that a JVM learns. */
+    /** A scenario without warm-up: it measures the first seconds, or nothing that JIT compilation affects. */
     private static Scenario cold(String name, String about, int nodes, int messagesPerOperation, Scenario.Work work) {
         return new Scenario(name, about, nodes, messagesPerOperation, false, work);
     }

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Work through a queue of three replicas: published, pulled and acked at the same time. */
+/** A work queue of three replicas whose messages are published, pulled and acked concurrently. */
 final class WorkQueue {
     private WorkQueue() {}
 
@@ -39,7 +39,7 @@ final class WorkQueue {
         return figures;
     }
 
-    /** All acks were sent before the last one, which was confirmed; what they remove may need a moment. */
+    /** All acks were sent before the last one, which was confirmed, but removing the messages may take a moment. */
     private static void awaitEmpty(Run run) throws IOException {
         long deadlineAt = System.nanoTime() + TIMEOUT.toNanos();
         long left = run.api().streamInfo(run.stream()).numberOf("messages");

@@ -1,6 +1,6 @@
 /**
- * Kinds of work, one small class each, behind {@link io.tidemark.bench.scenario.Scenario}; {@link
- * io.tidemark.bench.scenario.Scenarios} lists them. A scenario prepares what it needs, lets {@link
+ * The benchmark's workloads, one small class each, described by a {@link io.tidemark.bench.scenario.Scenario} and
+ * listed in {@link io.tidemark.bench.scenario.Scenarios}. A scenario prepares its data, lets {@link
  * io.tidemark.bench.client.Run} measure the work itself, and checks everything it received.
  */
 @NullMarked

@@ -14,18 +14,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A server's nodes, on ports of this machine that were free, with their data in a temporary directory. */
+/** A cluster of one server program, on free local ports, with its data in a temporary directory. */
 public final class Cluster implements Closeable {
-    /** Where replication listens, from the cluster's port on, in servers that have a port for it. */
+    /** The offset of the Raft port from the cluster port, for servers that have a separate one. */
     private static final int RAFT_PORT_OFFSET = 1000;
 
-    /** Places in the three ports of a node. */
+    /** Indexes into the three ports of a node. */
     private static final int CLIENT = 0;
 
     private static final int MONITOR = 1;
     private static final int ROUTE = 2;
 
-    /** In a node's directory. */
+    /** The data directory, relative to a node's directory. */
     private static final String DATA = "data";
 
     private final Path directory;
@@ -38,7 +38,7 @@ public final class Cluster implements Closeable {
         Runtime.getRuntime().addShutdownHook(ender);
     }
 
-    /** Starts nodes; they may need a while until they serve. */
+    /** Starts the nodes without waiting until they are ready. */
     public static Cluster start(ServerChoice choice, int nodeCount) throws IOException {
         Path directory = Files.createTempDirectory("tidemark-bench");
         int[] ports = freePorts(3 * nodeCount);
@@ -76,7 +76,7 @@ public final class Cluster implements Closeable {
         return cluster;
     }
 
-    /** Ports that are free, and so are those of replication that belong to them. */
+    /** Finds free ports whose corresponding Raft ports are free too. */
     private static int[] freePorts(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {
@@ -88,7 +88,7 @@ public final class Cluster implements Closeable {
                     held.add(listen(socket.getLocalPort() + RAFT_PORT_OFFSET));
                     ports[i++] = socket.getLocalPort();
                 } catch (IOException | IllegalArgumentException taken) {
-                    // The next one.
+                    // Try another port.
                 }
             }
             return ports;
@@ -107,13 +107,13 @@ public final class Cluster implements Closeable {
         return nodes;
     }
 
-    /** Ends all processes as an operator does, and waits for that. */
+    /** Shuts down all processes gracefully, and waits until they have exited. */
     public void stop() {
         nodes.forEach(Node::terminate);
         nodes.forEach(Node::awaitEnd);
     }
 
-    /** Deletes what the processes have stored; they have ended. */
+    /** Deletes the nodes' data. The processes must have exited. */
     public void wipe() {
         nodes.forEach(node -> deleteAll(node.directory().resolve(DATA)));
     }
@@ -144,14 +144,13 @@ public final class Cluster implements Closeable {
     }
 
     /** The end of each node's log. */
-    public String lastWords() {
+    public String logTail() {
         return nodes.stream()
-                .map(node ->
-                        node.name() + (node.alive() ? " logged:\n" : " has ended; it logged:\n") + node.lastWords())
+                .map(node -> node.name() + (node.alive() ? " logged:\n" : " has ended; it logged:\n") + node.logTail())
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Kills the nodes and deletes their data; once, also where the program is told to end meanwhile. */
+    /** Kills the nodes and deletes their data. Synchronized, because the shutdown hook may call it concurrently. */
     private synchronized void end() {
         nodes.stream().filter(Node::alive).forEach(Node::kill);
         deleteAll(directory);
@@ -174,7 +173,7 @@ public final class Cluster implements Closeable {
         try {
             Runtime.getRuntime().removeShutdownHook(ender);
         } catch (IllegalStateException ending) {
-            // It runs already.
+            // The shutdown hook is already running.
         }
     }
 

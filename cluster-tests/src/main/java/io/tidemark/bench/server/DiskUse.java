@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What reached the disks. The kernel counts it per disk, not per process, so it is the whole machine's; what it counts
- * per process ({@code write_bytes} in {@code /proc/PID/io}) is memory made dirty, up to a megabyte for a written byte
- * where the page cache has large folios.
+ * Disk write counters. The kernel counts per disk, not per process, so they cover the whole machine. The per-process
+ * counter ({@code write_bytes} in {@code /proc/PID/io}) is no substitute: it counts dirtied memory, up to a megabyte
+ * per written byte if the page cache uses large folios.
  *
- * @param writtenBytes on their way to the disks' media or already there
- * @param flushes of the disks' write caches: an fsync causes at most one, fsyncs at the same time may share one
+ * @param writtenBytes bytes sent to the disks, whether or not they have reached the media
+ * @param flushes flushes of the disks' write caches: an fsync causes at most one, and concurrent fsyncs may share one
  */
 public record DiskUse(long writtenBytes, long flushes) {
     private static final int NAME = 2;
@@ -19,14 +19,16 @@ public record DiskUse(long writtenBytes, long flushes) {
     private static final int FLUSHES = 18;
     private static final int SECTOR_BYTES = 512;
 
-    /** Since the machine started. */
+    /** The counters since boot. */
     public static DiskUse now() throws IOException {
         return parse(
                 Files.readAllLines(Path.of("/proc/diskstats")),
                 name -> Files.exists(Path.of("/sys/block", name, "device")));
     }
 
-    /** Which of the lines of {@code /proc/diskstats} are of whole disks, not of their parts or of what lies on them. */
+    /**
+     * Selects the lines of {@code /proc/diskstats} for whole disks, excluding partitions and devices stacked on them.
+     */
     interface Disks {
         boolean contain(String name);
     }
@@ -44,7 +46,7 @@ public record DiskUse(long writtenBytes, long flushes) {
         return new DiskUse(sectors * SECTOR_BYTES, flushes);
     }
 
-    /** Now, when all that any process has written before is on the disks. */
+    /** Runs {@code sync}, so that all earlier writes of any process are counted, and reads the counters. */
     public static DiskUse afterSync() throws IOException {
         try {
             int code = new ProcessBuilder("sync").inheritIO().start().waitFor();

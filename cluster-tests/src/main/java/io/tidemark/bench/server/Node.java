@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One server process, which can be ended and started again on its data. */
+/** One server process, which can be stopped and restarted on its data. */
 public final class Node {
     private static final long STOP_SECONDS = 30;
 
@@ -46,7 +46,7 @@ public final class Node {
         return name;
     }
 
-    /** Its log, its configuration and its data. */
+    /** The directory with the node's log, configuration and data. */
     public Path directory() {
         return directory;
     }
@@ -56,7 +56,7 @@ public final class Node {
         return port;
     }
 
-    /** A monitoring page; {@code path} has no leading slash. Fails unless its status is 200. */
+    /** Fetches a monitoring endpoint; {@code path} has no leading slash. Fails unless the status is 200. */
     public String page(String path, Duration timeout) throws IOException {
         URLConnection connection = URI.create("http://127.0.0.1:" + monitorPort + "/" + path)
                 .toURL()
@@ -83,19 +83,19 @@ public final class Node {
         return process;
     }
 
-    /** Asks the process to end, as an operator does. */
+    /** Requests a graceful shutdown (SIGTERM). */
     void terminate() {
         running().destroy();
     }
 
-    /** Waits until the process has ended; kills it if that takes too long. */
+    /** Waits until the process has exited; kills it after a timeout. */
     void awaitEnd() {
         if (!ended()) {
             kill();
         }
     }
 
-    /** Ends the process at once, by SIGKILL. */
+    /** Kills the process with SIGKILL. */
     public void kill() {
         running().destroyForcibly();
         ended();
@@ -110,8 +110,8 @@ public final class Node {
         }
     }
 
-    /** The end of what it logged. */
-    String lastWords() {
+    /** The tail of the node's log. */
+    String logTail() {
         try {
             String log = Files.readString(directory.resolve("log"));
             return log.substring(Math.max(0, log.length() - 1000));

@@ -6,17 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far a cluster's groups are, as its monitoring shows them: sums over the groups of streams and consumers.
+ * A cluster's Raft progress according to its monitoring, summed over the groups of streams and consumers.
  *
- * @param entries committed since the groups exist
- * @param terms of all groups; each election adds one or more
+ * @param entries the entries committed since the groups were created
+ * @param terms the sum of all groups' terms; each election adds at least one
  */
 public record RaftState(long entries, long terms) {
     private static final Pattern COMMITTED = Pattern.compile("\"committed\"\\s*:\\s*(\\d+)");
     private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** The state of the nodes that run; zeros where there are no groups. */
+    /** The state of the running nodes; zeros if there are no groups. */
     public static RaftState of(Cluster cluster) {
         RaftState furthest = new RaftState(0, 0);
         for (Node node : cluster.nodes()) {
@@ -27,7 +27,7 @@ public record RaftState(long entries, long terms) {
         return furthest;
     }
 
-    /** Empty where a node has no groups, or doesn't answer. */
+    /** Empty if the node has no groups or doesn't answer. */
     private static String page(Node node) {
         try {
             return node.page("raftz?acc=$G", TIMEOUT);
@@ -45,7 +45,7 @@ public record RaftState(long entries, long terms) {
         return sum;
     }
 
-    /** What happened after an earlier moment. */
+    /** The difference from an earlier state. */
     public RaftState since(RaftState earlier) {
         return new RaftState(entries - earlier.entries, terms - earlier.terms);
     }

@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * A server to measure.
  *
- * @param name what the table calls it
- * @param program takes nats-server's flags and configuration
+ * @param name its name in the results table
+ * @param program an executable that accepts nats-server's flags and configuration
  * @param syncAlways whether {@code sync_interval: always} is configured
- * @param javaHome JAVA_HOME of the program, if it isn't the generator's
+ * @param javaHome the program's JAVA_HOME, if it differs from the load generator's
  */
 public record ServerChoice(String name, Path program, boolean syncAlways, Optional<Path> javaHome) {
     /** Reads {@code NAME=PROGRAM[,always][,java=HOME]}. */
@@ -33,7 +33,7 @@ public record ServerChoice(String name, Path program, boolean syncAlways, Option
         return new ServerChoice(text.substring(0, equals), Path.of(parts[0]).toAbsolutePath(), always, javaHome);
     }
 
-    /** This choice, with a Java for a program that has none of its own. */
+    /** A copy with this JAVA_HOME, unless one is set already. */
     public ServerChoice withDefaultJava(Path home) {
         return javaHome.isPresent() ? this : new ServerChoice(name, program, syncAlways, Optional.of(home));
     }

@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What processes have used since they started, as the kernel counts it.
+ * The resource usage of processes, as counted by the kernel.
  *
- * @param cpuSeconds user and system time, in steps of 0.01 s
- * @param residentBytes memory in use now
- * @param threads now
+ * @param cpuSeconds user and system time since the start, in steps of 0.01 s
+ * @param residentBytes current resident memory
+ * @param threads the current number of threads
  */
 public record Usage(double cpuSeconds, long residentBytes, long threads) {
     public static final Usage NONE = new Usage(0, 0, 0);
@@ -37,7 +37,7 @@ public record Usage(double cpuSeconds, long residentBytes, long threads) {
         return of(ProcessHandle.current().pid());
     }
 
-    /** The number in the line that begins with a word. */
+    /** The number in the line that starts with {@code word}. */
     private static long line(Path file, String word) throws IOException {
         for (String line : Files.readAllLines(file)) {
             if (line.startsWith(word)) {
@@ -51,7 +51,7 @@ public record Usage(double cpuSeconds, long residentBytes, long threads) {
         return new Usage(cpuSeconds + other.cpuSeconds, residentBytes + other.residentBytes, threads + other.threads);
     }
 
-    /** What was used after an earlier moment; memory and threads are those of now. */
+    /** The CPU time used since an earlier sample, with the current memory and thread count. */
     public Usage since(Usage earlier) {
         return new Usage(cpuSeconds - earlier.cpuSeconds, residentBytes, threads);
     }

@@ -1,4 +1,4 @@
-/** The servers under load: started from their program on this machine, measured through {@code /proc}, ended by pid. */
+/** The servers under load: started as local processes, measured through {@code /proc}, and stopped by pid. */
 @NullMarked
 package io.tidemark.bench.server;
 

@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Work that is done at two sizes.
+ * A workload that is run at two sizes.
  *
  * @param config further fields of the stream's configuration
  */
 record Case(String label, String about, String config, Steps steps) {
     interface Steps {
-        /** Does the work on an empty stream; {@code size} is how many messages come first. */
+        /** Runs the workload on an empty stream; {@code size} is the number of messages to preload. */
         void run(Session session, int size) throws IOException;
     }
 
-    /** @param ownsServer whether the server can be restarted, and its disk be seen */
+    /** @param ownsServer whether the server can be restarted and its disk usage measured */
     static List<Case> all(boolean ownsServer) {
         List<Case> all = new ArrayList<>(Cases.ALL);
         all.addAll(FeatureCases.ALL);

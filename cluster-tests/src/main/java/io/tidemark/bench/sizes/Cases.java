@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Work whose cost should depend on what it does, not on how much the stream holds or has held. */
+/** Operations whose cost should depend on the work they do, not on how much the stream holds or has held. */
 final class Cases {
 
     // Fields of streams' configurations.

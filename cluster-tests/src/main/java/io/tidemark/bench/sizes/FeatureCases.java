@@ -6,7 +6,7 @@ import static io.tidemark.bench.sizes.Cases.WINDOW;
 import java.io.IOException;
 import java.util.List;
 
-/** What a stream or consumer can do beyond storing and delivering, in a stream that holds much else. */
+/** Cases for stream and consumer features beyond storing and delivering, each on a stream with many other messages. */
 final class FeatureCases {
 
     static final List<Case> ALL = List.of(

@@ -4,12 +4,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What one run took. The server's own use is known only where this program has started it.
+ * The cost of one run. The server's resource usage is known only if this program started the server.
  *
- * @param seconds of the work itself, without what was published before
- * @param cpuSeconds of the server, for the same
- * @param residentBytes of the server, afterwards
- * @param diskBytes of its data, afterwards, for each message that was published
+ * @param seconds the duration of the measured work, without preloading
+ * @param cpuSeconds the server's CPU time during that work
+ * @param residentBytes the server's resident memory afterwards
+ * @param diskBytes the size of its data afterwards, per published message
  */
 record Figures(double seconds, Optional<Double> cpuSeconds, Optional<Long> residentBytes, Optional<Long> diskBytes) {
     String text() {
@@ -24,7 +24,7 @@ record Figures(double seconds, Optional<Double> cpuSeconds, Optional<Long> resid
                 diskBytes.map(bytes -> bytes + " B").orElse("-"));
     }
 
-    /** How much more each was than at the smaller size. */
+    /** The ratio of each value to that at the smaller size. */
     String ratioTo(Figures small) {
         return String.format(
                 Locale.ROOT,

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The program behind {@code cluster-tests/sizes}. */
+/** The entry point of {@code cluster-tests/sizes}. */
 public final class Main {
     private static final String USAGE = """
         usage: cluster-tests/sizes [--size N] [--only CASE,…] SERVER

@@ -7,7 +7,10 @@ import io.tidemark.bench.check.CheckFailed;
 import java.io.IOException;
 import java.util.List;
 
-/** What a node as a whole holds and gives back. These need a server that this program has started. */
+/**
+ * Cases for a whole node: restart time, memory use and reclaiming disk space. They need a server that this program has
+ * started.
+ */
 final class NodeCases {
 
     static final List<Case> ALL = List.of(

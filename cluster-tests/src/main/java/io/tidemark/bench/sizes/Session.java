@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/** A connection with a stream of its own, and the clocks that run during the work. */
+/** A connection with its own stream, and the timers that measure a case. */
 final class Session {
     static final String STREAM = "SIZES";
 
@@ -84,7 +84,7 @@ final class Session {
                         Optional.of(diskBytes(server.get().nodes().get(0).directory()) / size));
     }
 
-    /** What goes during the walk counts as nothing, and so does the room that a node sets aside for a full disk. */
+    /** Ignores files that are deleted during the walk, and the node's reserve file for a full disk. */
     private static long diskBytes(Path path) {
         if (path.endsWith(Path.of("raft", "reserve"))) {
             return 0;
@@ -97,12 +97,12 @@ final class Session {
                         .sum();
     }
 
-    /** Something that talks to the server. */
+    /** An interaction with the server. */
     interface Work {
         void run() throws IOException;
     }
 
-    /** Only what runs in here counts. */
+    /** Runs the work and measures it; nothing else is measured. */
     void timed(Work work) throws IOException {
         double cpuBefore = cpuSeconds();
         long begin = System.nanoTime();
@@ -117,17 +117,17 @@ final class Session {
     }
 
     /**
-     * Publishes, with so many unacknowledged at most, and waits for all acks.
+     * Publishes with at most {@code window} messages in flight, and waits for all acks.
      *
-     * @param subjectOf what follows the stream's name
-     * @param withIds each message has an id of its own
+     * @param subjectOf the part of the subject after the stream's name
+     * @param withIds whether each message has a unique id
      */
     void publish(int count, int window, boolean withIds, IntFunction<String> subjectOf) throws IOException {
         int first = expected;
         publish(count, window, i -> withIds ? "Nats-Msg-Id: " + (first + i) : "", subjectOf);
     }
 
-    /** @param headersOf lines of headers; empty for none */
+    /** @param headersOf header lines; empty for none */
     void publish(int count, int window, IntFunction<String> headersOf, IntFunction<String> subjectOf)
             throws IOException {
         int first = expected;
@@ -171,7 +171,7 @@ final class Session {
         acked++;
     }
 
-    /** Takes so many messages of a consumer, and acks none. */
+    /** Fetches {@code count} messages from a consumer without acking them. */
     void fetch(String consumer, int count) throws IOException {
         int last = delivered + count;
         while (delivered < last) {
@@ -182,8 +182,8 @@ final class Session {
     }
 
     /**
-     * Takes so many messages of a consumer, ten at a time, while others are published: a thousand a second, whatever comes
-     * of them.
+     * Fetches {@code count} messages from a consumer, ten at a time, while publishing a thousand per second without
+     * waiting for acks.
      */
     void fetchWhilePublishing(String consumer, int count, String subject) throws IOException {
         byte[] to = Connection.ascii(STREAM + "." + subject);
@@ -228,7 +228,7 @@ final class Session {
         return api.ask(subject, json, LIMIT).orFail(subject);
     }
 
-    /** Fails unless the stream holds so many messages. */
+    /** Fails unless the stream holds {@code count} messages. */
     void expectMessages(long count) throws IOException {
         long messages = api.streamInfo(STREAM).numberOf("messages");
         if (messages != count) {
@@ -241,12 +241,12 @@ final class Session {
         loop.run(Activity.until(() -> System.nanoTime() >= until, "waiting"), LIMIT);
     }
 
-    /** The size of what is published from now on. */
+    /** Sets the payload size of later publishes. */
     void payloadBytes(int bytes) {
         payload = new byte[bytes];
     }
 
-    /** Creates a stream that is deleted in the end, and returns its name. */
+    /** Creates a stream that is deleted after the case, and returns its name. */
     String anotherStream(String fields) throws IOException {
         String name = STREAM + others.size();
         request("STREAM.CREATE." + name, "{\"name\":\"" + name + "\"," + fields + "}");
@@ -254,7 +254,7 @@ final class Session {
         return name;
     }
 
-    /** Asks the API for so many messages. */
+    /** Sends an API request and waits for {@code count} messages in response. */
     void receive(String subject, String json, int count) throws IOException {
         int last = delivered + count;
         connection.publish(

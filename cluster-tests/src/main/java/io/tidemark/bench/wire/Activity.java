@@ -3,17 +3,17 @@ package io.tidemark.bench.wire;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
-/** Something that an {@link EventLoop} keeps going until it is done. */
+/** A task that an {@link EventLoop} drives until it is done. */
 public interface Activity {
     /** Sends what may be sent now. Called at the start and whenever something was received. */
     void turn() throws IOException;
 
     boolean done();
 
-    /** What has been done so far: for the message of a run that doesn't end. */
+    /** Describes the progress so far, for the error message of a run that times out. */
     String progress();
 
-    /** Nothing but waiting. */
+    /** An activity that only waits for the condition. */
     static Activity until(BooleanSupplier condition, String progress) {
         return new Activity() {
             @Override

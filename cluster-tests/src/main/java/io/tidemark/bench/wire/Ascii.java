@@ -8,7 +8,7 @@ public final class Ascii {
         return character >= '0' && character <= '9';
     }
 
-    /** The number that these bytes spell; -1 if they don't. */
+    /** Parses the bytes as a decimal number; -1 if they aren't one. */
     public static long number(byte[] bytes, int start, int end) {
         if (start >= end || end - start > 18) {
             return -1;
@@ -23,7 +23,7 @@ public final class Ascii {
         return number;
     }
 
-    /** Writes a number that isn't negative; the end of what was written. */
+    /** Writes a non-negative number, and returns the offset after it. */
     static int write(long number, byte[] bytes, int start) {
         int digits = 1;
         for (long rest = number; rest >= 10; rest /= 10) {

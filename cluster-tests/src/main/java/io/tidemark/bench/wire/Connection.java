@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One connection to a server. What is sent is written when the loop's turn ends. */
+/** One connection to a server. Output is buffered, and written at the end of each iteration of the event loop. */
 public final class Connection {
     private static final int FIRST_BYTES = 1 << 18;
-    /** More than this waiting to be written: the server is slower than the sender. */
+    /** More buffered output than this means that the server is slower than the sender. */
     private static final int FULL_BYTES = 1 << 17;
 
     private static final byte[] PUB = ascii("PUB ");
@@ -50,7 +50,7 @@ public final class Connection {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Subscribes; the subscription's number. */
+    /** Subscribes, and returns the subscription id. */
     public int subscribe(String subject, MessageHandler handler) {
         int number = handlers.size();
         handlers.add(handler);
@@ -93,12 +93,12 @@ public final class Connection {
         put(LINE_END);
     }
 
-    /** Answers a message of this or of another connection; nothing is copied but bytes. */
+    /** Replies to a message of this or another connection, copying only bytes. */
     public void answer(Message message, byte[] payload) {
         answer(message, NO_BYTES, payload);
     }
 
-    /** Answers a message and asks for an answer to that: a confirmed ack. */
+    /** Replies to a message with a reply subject of its own, as for a confirmed ack. */
     public void answer(Message message, byte[] reply, byte[] payload) {
         int subjectBytes = message.replyEnd() - message.replyStart();
         reserve(PUB.length + subjectBytes + reply.length + payload.length + 64);
@@ -155,12 +155,12 @@ public final class Connection {
         }
     }
 
-    /** Whether more should be sent before what was sent has been written. */
+    /** Whether the output buffer is full, so that the caller should wait before sending more. */
     public boolean full() {
         return outEnd - outStart > FULL_BYTES;
     }
 
-    /** Asks the server whether it has read everything. */
+    /** Sends a PING; the PONG shows that the server has read everything before it. */
     public void ping() {
         pings++;
         send(ascii("PING\r\n"));
@@ -171,7 +171,7 @@ public final class Connection {
         return pongs == pings;
     }
 
-    /** Writes what the socket takes, and waits for it to take more where something is left. */
+    /** Writes as much as the socket accepts, and registers for writability if data remains. */
     void flush() throws IOException {
         if (outStart == outEnd) {
             return;
@@ -189,7 +189,7 @@ public final class Connection {
         }
     }
 
-    /** Reads once and hands on what is whole. */
+    /** Reads once, and dispatches the complete operations. */
     void receive() throws IOException {
         if (frames.fill(channel) < 0) {
             throw new IOException("the server closed the connection");

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The connections of one thread, the one that calls {@link #run}. One thread is enough: a message costs it about a
+ * Drives connections on the thread that calls {@link #run}. One thread is enough: a message costs it about a
  * microsecond, and the servers need the other processors.
  */
 public final class EventLoop implements Closeable {
-    /** So often an activity that waits for time, not for messages, gets its turn. */
+    /** How often an activity that waits for time rather than for messages gets its turn. */
     private static final long TICK_MILLIS = 1;
 
     private final Selector selector = Selector.open();

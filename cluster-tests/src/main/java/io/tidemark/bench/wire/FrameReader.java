@@ -6,11 +6,11 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Cuts what a server sends into operations. */
+/** Parses a server's byte stream into protocol operations. */
 final class FrameReader {
     /** What {@link #next()} found. */
     enum Op {
-        /** Nothing whole. */
+        /** No complete operation is buffered. */
         INCOMPLETE,
         MESSAGE,
         PING,
@@ -31,7 +31,7 @@ final class FrameReader {
     private int cursor;
     private long subscription;
 
-    /** Reads once; the number of bytes, or -1 at the end. */
+    /** Reads once; returns the number of bytes, or -1 at the end of the stream. */
     int fill(ReadableByteChannel channel) throws IOException {
         makeRoom();
         buffer.limit(bytes.length).position(end);
@@ -56,7 +56,7 @@ final class FrameReader {
         }
     }
 
-    /** The next operation; what it says is valid until the next call. */
+    /** The next operation. Its contents are valid until the next call. */
     Op next() throws IOException {
         lineStart = start;
         lineEnd = start;
@@ -135,12 +135,12 @@ final class FrameReader {
         return message;
     }
 
-    /** The subscription's number of the message just read. */
+    /** The subscription id of the message just read. */
     long subscription() {
         return subscription;
     }
 
-    /** The line just read, without its end. */
+    /** The line just read, without its terminator. */
     String line() {
         return new String(Arrays.copyOfRange(bytes, lineStart, lineEnd), StandardCharsets.UTF_8);
     }

@@ -3,7 +3,7 @@ package io.tidemark.bench.wire;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A received message: places in its connection's buffer, overwritten by the next one. */
+/** A received message, as offsets into its connection's buffer. The next message overwrites it. */
 public final class Message {
     private byte[] buffer = new byte[0];
     private int subjectStart;
@@ -77,7 +77,7 @@ public final class Message {
         return Ascii.number(buffer, start, subjectEnd);
     }
 
-    /** The place of the reply subject: for senders that copy it. */
+    /** The offset of the reply subject, for senders that copy it. */
     public int replyStart() {
         return replyStart;
     }
@@ -94,7 +94,7 @@ public final class Message {
         return text(replyStart, replyEnd);
     }
 
-    /** The header block, from {@code NATS/1.0} on; empty without. */
+    /** The header block, starting with {@code NATS/1.0}; empty if there is none. */
     public String headers() {
         return text(headersStart, payloadStart);
     }

@@ -43,7 +43,7 @@ class AckLedgerTest {
     }
 
     @Test
-    void whatWasNotPublishedIsNotAcked() {
+    void anAckOfAnUnpublishedMessageIsWrong() {
         assertThatThrownBy(() -> ledger.ack(3, 1)).isInstanceOf(CheckFailed.class);
         assertThatThrownBy(() -> ledger.ack(-1, 1)).isInstanceOf(CheckFailed.class);
     }

@@ -92,7 +92,7 @@ class DeliveryLedgerTest {
     }
 
     @Test
-    void anOldValueIsFoundWhereTheLatestWasAskedFor() {
+    void anOldValueInsteadOfTheLatestIsFound() {
         deliver(0, 1, 1, 1);
         deliver(2, 1, 3, 2);
 
@@ -109,7 +109,7 @@ class DeliveryLedgerTest {
                 "$JS.ACK.S.C.1.one.1.1700000000000000000.9",
                 "$JS.ACK.S.C.0.1.1.1700000000000000000.9"
             })
-    void anotherSubjectIsNoDelivery(String reply) {
+    void aReplySubjectOfAnotherFormIsRejected(String reply) {
         assertThatThrownBy(() -> deliver(reply, 0)).isInstanceOf(CheckFailed.class);
     }
 }

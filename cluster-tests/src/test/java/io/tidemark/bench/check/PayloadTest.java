@@ -24,7 +24,7 @@ class PayloadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {16, 128})
-    void everyByteBehindTheNumberIsChecked(int size) {
+    void everyByteAfterTheNumberIsChecked(int size) {
         Payload payload = new Payload(size);
 
         for (int place = Payload.MIN_BYTES; place < size; place++) {
@@ -44,7 +44,7 @@ class PayloadTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 12_345})
-    void neighboursHaveOtherBytes(long number) {
+    void consecutiveMessagesHaveDifferentBytes(long number) {
         Payload payload = new Payload(128);
         byte[] bytes = payload.of(number).clone();
         bytes[Long.BYTES - 1] ^= 1;

@@ -32,7 +32,7 @@ class PubAckTest {
     }
 
     @Test
-    void aDuplicateSaysSo() {
+    void theDuplicateFlagIsRead() {
         read("{\"stream\":\"ORDERS\",\"seq\":42,\"duplicate\": true}");
 
         assertThat(ack.duplicate()).isTrue();
@@ -54,7 +54,7 @@ class PubAckTest {
                 "{\"stream\":\"ORDERS",
                 "{\"stream"
             })
-    void anythingElseIsNoAck(String text) {
+    void aResponseThatIsNotAnAckIsRejected(String text) {
         assertThatThrownBy(() -> read(text)).isInstanceOf(CheckFailed.class);
     }
 }

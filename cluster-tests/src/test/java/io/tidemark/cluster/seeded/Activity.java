@@ -1,6 +1,6 @@
 package io.tidemark.cluster.seeded;
 
-/** The kinds of work and of faults that a schedule draws from. A seed uses only some, so that those meet each other often. */
+/** The kinds of work and faults that a schedule draws from. Each seed uses only some, so that those coincide often. */
 enum Activity {
     PUBLISH(false, 40),
     BULK(false, 50),
@@ -10,7 +10,7 @@ enum Activity {
     CONSUME(false, 20),
     BACKUP(false, 15),
 
-    /** Ends a round, while its faults last. */
+    /** An idle period at the end of a round, while its faults are still active. */
     IDLE(false, 35),
 
     PARTITION(true, 45),
@@ -27,7 +27,7 @@ enum Activity {
     STOP(true, 30),
     RESTART(true, 20),
 
-    /** These two begin a round, since they need a calm cluster. */
+    /** These two start a round, since they need a fault-free cluster. */
     WIPE(true, 15),
     OLDER_COPY(true, 15);
 

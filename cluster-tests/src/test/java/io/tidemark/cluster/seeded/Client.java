@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A connection to one start of one node. It repeats no request. Any thread. */
+/** A connection to one node, valid until that node stops. It never retries a request. Any thread. */
 final class Client {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -66,9 +66,9 @@ final class Client {
     }
 
     /**
-     * Subscribes, runs {@code ask}, and hands on messages until {@code wantsMore} says no.
+     * Subscribes, runs {@code ask}, and passes messages to {@code wantsMore} until that returns false.
      *
-     * @return false if messages stopped coming before that, or the node was stopped
+     * @return false if messages stopped arriving before that, or the node was stopped
      */
     boolean receive(String inbox, Runnable ask, Predicate<Message> wantsMore) {
         try {
@@ -88,7 +88,7 @@ final class Client {
         }
     }
 
-    /** Answers a message that asks for it, with an empty one. Call within {@link #receive}. */
+    /** Sends an empty reply if the message has a reply subject. Call within {@link #receive}. */
     void confirm(Message message) {
         if (message.getReplyTo() != null) {
             connection.publish(message.getReplyTo(), new byte[0]);

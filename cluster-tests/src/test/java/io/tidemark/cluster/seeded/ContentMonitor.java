@@ -27,7 +27,7 @@ final class ContentMonitor {
         this.verdict = verdict;
     }
 
-    /** Samples one group, each in its turn: reading all of them would hold up the schedule. */
+    /** Samples the next group in turn; reading all of them would delay the schedule. */
     void sampleNext() {
         List<GroupId> groups = nodes.stream()
                 .flatMap(node -> node.host().stream())
@@ -39,7 +39,7 @@ final class ContentMonitor {
         }
     }
 
-    /** Returns whether all these members were at one index, and so were compared with each other. */
+    /** Returns whether all these members were at the same index, and so were compared with each other. */
     boolean sample(GroupId group, List<SeededNode> members) {
         Set<Long> indexes = new HashSet<>();
         for (SeededNode node : members) {
@@ -52,7 +52,7 @@ final class ContentMonitor {
         return indexes.size() == 1 && !indexes.contains(-1L);
     }
 
-    /** The nodes' own audit has a replica that differs refilled, which could hide the difference from the samples. */
+    /** The nodes' own audit rebuilds a divergent replica, which could hide the divergence from the samples. */
     private void checkAudit(GroupId group, SeededNode node) {
         node.host()
                 .flatMap(host -> host.audit().of(group))

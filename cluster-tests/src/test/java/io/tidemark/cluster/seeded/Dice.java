@@ -18,7 +18,7 @@ final class Dice {
         return random.nextInt(100) < percent;
     }
 
-    /** Both bounds are included. */
+    /** Both bounds are inclusive. */
     int between(int least, int most) {
         return least + random.nextInt(most - least + 1);
     }
@@ -31,7 +31,7 @@ final class Dice {
         return values.get(random.nextInt(values.size()));
     }
 
-    /** At most so many, in random order. */
+    /** At most {@code count} of the values, in random order. */
     <T> List<T> some(List<T> values, int count) {
         List<T> shuffled = new ArrayList<>(values);
         Collections.shuffle(shuffled, random);

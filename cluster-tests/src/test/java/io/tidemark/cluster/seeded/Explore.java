@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
-/** The program behind {@code cluster-tests/seeds}, which describes the options. */
+/** The entry point of the script {@code cluster-tests/seeds}, which documents the options. */
 public final class Explore {
     private static final Set<String> OPTIONS =
             Set.of("--minutes", "--seed", "--times", "--only", "--ignore", "--timeout");

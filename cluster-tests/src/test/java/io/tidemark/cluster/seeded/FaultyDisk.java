@@ -11,14 +11,16 @@ import java.util.List;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** The faults of the disk under one node's Raft logs. Any thread. */
+/** Injects faults into the disk under one node's Raft logs. Any thread. */
 final class FaultyDisk implements HostAccess.DiskFaults {
     private static final Logger LOG = LogManager.getLogger(FaultyDisk.class);
 
-    /** So little that logs are kept for an absent member only up to some 15 MB. */
+    /** Small enough that only about 15 MB of log are retained for an absent member. */
     private static final long FREE_BYTES = 100L << 20;
 
-    /** New messages are refused and no log is kept for others, but the reserve isn't used yet. */
+    /**
+     * At this level new messages are rejected and no log is retained for other members, but the reserve isn't used yet.
+     */
     private static final long NEARLY_FULL_BYTES = 40L << 20;
 
     private final List<Path> obstacles = new ArrayList<>();

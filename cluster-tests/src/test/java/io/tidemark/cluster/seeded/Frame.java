@@ -62,7 +62,7 @@ final class Frame {
         return bytes;
     }
 
-    /** The configuration entries that it carries. */
+    /** The configuration entries in this frame. */
     List<RaftConfigurationProto> configurations() {
         return configurations;
     }
@@ -78,7 +78,7 @@ final class Frame {
         };
     }
 
-    /** Whether this is the frame in which the dialling node introduces itself, and it names the peer with this digest. */
+    /** Whether this is the dialling node's handshake frame, and it names the peer with this digest. */
     boolean introduces(long digest) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         for (int at = HEADER_BYTES; bytes[KIND_AT] == PROOF && at + Long.BYTES <= bytes.length; at++) {

@@ -1,6 +1,6 @@
 package io.tidemark.cluster.seeded;
 
-/** What must hold. docs/simulation.md says what each one means and when it is checked. */
+/** The invariants of a seeded run. docs/simulation.md says what each one means and when it is checked. */
 enum Invariant {
     ONE_LEADER_PER_TERM,
     COMMITTED_ENTRIES_STAY,

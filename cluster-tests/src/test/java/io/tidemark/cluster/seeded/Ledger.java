@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Which message each sequence of each stream holds, by all acks, deliveries and reads. Any thread. */
+/**
+ * Records which message each sequence of each stream holds, according to all acks, deliveries and reads. Any thread.
+ */
 final class Ledger {
     private record Place(String stream, long sequence) {}
 
@@ -21,7 +23,7 @@ final class Ledger {
         this.verdict = verdict;
     }
 
-    /** A payload like no other; at least 8 bytes. */
+    /** A unique payload of at least 8 bytes. */
     byte[] newMessage(int bytes) {
         return ByteBuffer.allocate(bytes).putLong(lastMessage.incrementAndGet()).array();
     }

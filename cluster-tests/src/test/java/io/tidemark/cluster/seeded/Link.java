@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The faults of the Raft connections that one node dials to another. There is usually one such connection; one that the node
- * has given up may still deliver what was held. Any thread.
+ * Injects faults into the Raft connections that one node dials to another. There is usually one such connection, but
+ * one that the node has abandoned may still deliver frames that were held. Any thread.
  */
 final class Link {
-    /** What a hold stops. */
+    /** The direction that a hold blocks. */
     enum Direction {
         REQUESTS,
         ANSWERS,
@@ -53,7 +53,7 @@ final class Link {
         hold(Direction.BOTH, Deadline.PASSED);
     }
 
-    /** Ends the present connections; what they hold is lost. */
+    /** Closes the current connections; their held frames are lost. */
     synchronized void end() {
         connections.forEach(RelayedConnection::close);
         notifyAll();
@@ -63,7 +63,7 @@ final class Link {
         traps.add(new Armed(trap, until));
     }
 
-    /** Ends all faults. */
+    /** Clears all faults. */
     synchronized void heal() {
         traps.clear();
         heals++;
@@ -75,7 +75,7 @@ final class Link {
         connections.add(connection);
     }
 
-    /** The trap that this request springs. */
+    /** The trap that this request triggers, if any. */
     synchronized Optional<Trap> trap(Frame request) {
         return traps.stream()
                 .filter(armed -> armed.catches(request))

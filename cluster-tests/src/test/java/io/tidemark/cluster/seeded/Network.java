@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A relay before each node's Raft port. Node n listens on 127.0.2.n and advertises 127.0.3.n, where its relay listens on the
- * same port. Nodes are numbered from 1.
+ * Puts a relay in front of each node's Raft port. Node n listens on 127.0.2.n and advertises 127.0.3.n, where its relay
+ * listens on the same port. Nodes are numbered from 1.
  */
 final class Network implements AutoCloseable {
     /** The connections that one node dials to another. */
@@ -33,7 +33,10 @@ final class Network implements AutoCloseable {
     private final Consumer<Frame> observer;
     private final List<ServerSocket> relays = new ArrayList<>();
 
-    /** Never accept: they keep the kernel from giving a route's port to a wildcard listener while its node is stopped. */
+    /**
+     * These sockets never accept. They keep the kernel from giving a route port to a wildcard listener while its node
+     * is stopped.
+     */
     private final List<ServerSocket> routePorts = new ArrayList<>();
 
     private final Map<Pair, Link> links = new ConcurrentHashMap<>();
@@ -74,7 +77,7 @@ final class Network implements AutoCloseable {
         return listenHost(node) + ":" + routePorts.get(node - 1).getLocalPort();
     }
 
-    /** Call before the peer dials: the relay recognises it by its introduction. */
+    /** Call before the peer dials: the relay recognises the peer by its handshake. */
     void register(PeerId peer, int node) {
         nodesByDigest.put(HandshakeListener.digest(peer.toString()), node);
     }

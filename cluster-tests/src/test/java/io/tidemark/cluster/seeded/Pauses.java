@@ -5,7 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
-/** Pauses threads at Ratis' injection points, as a scheduler or a collector may. Any thread. */
+/** Pauses threads at Ratis' injection points, as the OS scheduler or a garbage collector may. Any thread. */
 final class Pauses implements AutoCloseable {
     /** The injection points, by Ratis' names. */
     enum Point {
@@ -17,7 +17,7 @@ final class Pauses implements AutoCloseable {
         START_COMPLETE("RaftServerImpl.startComplete"),
         FIRST_ENTRY_OF_TERM("LeaderState.placeholder"),
         START_LOG_WORKER("SegmentedRaftLogWorker.runWorker"),
-        /** Doesn't tell its node, so it pauses any. */
+        /** This point doesn't identify its node, so it pauses threads of any node. */
         APPEND_RECORD("LogSegment.append");
 
         private final String ratisName;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks Raft's safety properties on samples of each member's role and log, and on the frames between members. */
 final class RaftMonitor {
     /**
-     * An entry that a member has called committed.
+     * An entry that a member has reported as committed.
      *
      * @param witnessTerm that member's term; the entry was committed in this term or an earlier one
      */
@@ -160,7 +160,7 @@ final class RaftMonitor {
         }
     }
 
-    /** Whether samples and frames have shown anything: without that, the checks would pass for no reason. */
+    /** Whether any samples and frames were observed; without them, the checks would pass vacuously. */
     synchronized boolean hasSeenRaft() {
         return configurationsSeen.get() > 0
                 && groups.values().stream().anyMatch(group -> !group.leaders.isEmpty() && !group.committed.isEmpty());

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** What a cluster must reach by itself once the faults have ended. Used by the schedule's thread. */
+/** Checks that a cluster recovers on its own once the faults are cleared. Used by the schedule's thread. */
 final class Recovery {
     private static final int POLL_MILLIS = 50;
 
@@ -32,7 +32,7 @@ final class Recovery {
     private final Verdict verdict;
     private final Duration timeout;
 
-    /** A group as the meta group wants it. */
+    /** A group's desired state according to the meta group. */
     private record Wanted(String name, GroupId id, List<PeerId> peers) {}
 
     Recovery(List<SeededNode> nodes, Workload workload, ContentMonitor contents, Verdict verdict, Duration timeout) {
@@ -43,7 +43,9 @@ final class Recovery {
         this.timeout = timeout;
     }
 
-    /** While some nodes are stopped: each group with a running majority and settled members gets a leader. */
+    /**
+     * While some nodes are stopped: waits until each group with a running majority and stable membership has a leader.
+     */
     void awaitMajorities() throws IOException, InterruptedException {
         await(
                 Invariant.LEADER_AFTER_CALM,
@@ -53,7 +55,7 @@ final class Recovery {
                         .findFirst());
     }
 
-    /** With all nodes running: everything settles, and everything that was acknowledged is there. */
+    /** With all nodes running: waits until the cluster has converged and holds everything that was acknowledged. */
     void awaitAll() throws IOException, InterruptedException {
         await(
                 Invariant.NODES_START_AND_STOP,
@@ -140,7 +142,10 @@ final class Recovery {
                 .findFirst();
     }
 
-    /** An older copy has no vote before it has caught up, and a wiped node none before the group has taken it in. */
+    /**
+     * A node restored from an older copy can't vote until it has caught up, nor a wiped node until the group has added
+     * it.
+     */
     private boolean hasSettledMajority(Wanted group) {
         long voters = members(group).stream()
                 .flatMap(node -> node.host().stream())

@@ -13,8 +13,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Copies frames between two sockets, with a thread for each direction. It delays frames or ends the connection, as TCP may;
- * it never changes, drops or reorders one.
+ * Copies frames between two sockets, with a thread for each direction. It delays frames or closes the connection, as
+ * TCP may; it never changes, drops or reorders a frame.
  */
 final class RelayedConnection {
     private static final Logger LOG = LogManager.getLogger(RelayedConnection.class);
@@ -26,10 +26,10 @@ final class RelayedConnection {
     private final Function<Frame, Optional<Link>> inspect;
     private final AtomicInteger openDirections = new AtomicInteger(2);
 
-    /** One without faults, until the dialling node has introduced itself. */
+    /** A fault-free link until the dialling node's handshake has identified it. */
     private volatile Link link = new Link();
 
-    /** @param inspect sees each request, and returns the link if the request tells which one it is */
+    /** @param inspect sees each request, and returns the link if the request identifies it */
     RelayedConnection(Socket dialler, Socket listener, int latencyMillis, Function<Frame, Optional<Link>> inspect) {
         this.latencyMillis = latencyMillis;
         this.dialler = dialler;
@@ -37,7 +37,7 @@ final class RelayedConnection {
         this.inspect = inspect;
     }
 
-    /** Blocks until that direction has ended. */
+    /** Blocks until that direction is closed. */
     void copy(Direction direction) {
         Socket from = direction == Direction.REQUESTS ? dialler : listener;
         Socket to = direction == Direction.REQUESTS ? listener : dialler;
@@ -45,7 +45,7 @@ final class RelayedConnection {
             try {
                 copyFrames(direction, from, to);
             } catch (IOException ended) {
-                link.awaitOpen(this, direction); // The end of a connection is held like a frame.
+                link.awaitOpen(this, direction); // A close is held like a frame.
                 to.shutdownOutput();
             }
         } catch (IOException | InterruptedException gone) {
@@ -65,7 +65,8 @@ final class RelayedConnection {
             Frame frame = Frame.read(in);
             delayedBytes -= frame.bytes().length;
             if (delayedBytes < 0 && latencyMillis > 0) {
-                // All that has arrived waits together, so a frame takes between one and two times the latency.
+                // All bytes that have arrived are delayed together, so a frame takes between one and two times the
+                // latency.
                 delayedBytes = in.available();
                 Deadline.in(latencyMillis).await();
             }

@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 
-/** Carries out one seed's schedule on a new cluster. The directory of a red run is kept. */
+/** Executes one seed's schedule on a new cluster. The directory of a failed run is kept. */
 final class Run {
     /** A step that took this long wasn't part of a quick sequence, which comparing content would disturb. */
     private static final long LEISURE_NANOS = Duration.ofMillis(150).toNanos();
 
     /**
      * @param only the activities to use; if empty, each seed chooses
-     * @param ignored invariants that don't end a run, to see what follows from their violation
+     * @param ignored invariants that don't stop a run, to show the consequences of their violation
      * @param timeout for each stage of a recovery
      */
     record Settings(Set<Activity> only, Set<Invariant> ignored, Duration timeout) {
@@ -41,7 +41,7 @@ final class Run {
 
     /**
      * @param summary one line
-     * @param report for a red run: its steps, the violation, and how to repeat it
+     * @param report for a failed run: its steps, the violation, and how to reproduce it
      */
     record Result(String summary, Optional<String> report) {}
 

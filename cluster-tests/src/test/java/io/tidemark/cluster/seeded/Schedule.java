@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * All that a seed decides: the cluster, the weights of the activities, and rounds of steps that each end in a calm.
+ * Everything that a seed determines: the cluster, the weights of the activities, and rounds of steps. Each round
+ * finishes with a calm: a fault-free phase in which recovery is checked.
  *
  * @param latencyMillis of each direction between two nodes, during the whole run
  * @param weights of the activities that this seed uses

@@ -17,7 +17,7 @@ import org.apache.logging.log4j.LogManager;
 final class SeededCluster {
     private static final int SAMPLE_MILLIS = 15;
 
-    /** On a busy machine, many first elections at once only time each other out. */
+    /** On a busy machine, many simultaneous first elections only make each other time out. */
     private static final int CREATED_AT_ONCE = 4;
 
     /** {@link #awaitWork} takes at most the timeout divided by this. */
@@ -79,7 +79,7 @@ final class SeededCluster {
         }
     }
 
-    /** From now on, except in idle spells and calms, a message goes to a random stream so often. */
+    /** From now on, publishes to a random stream at this interval, except in idle periods and calms. */
     void publishEvery(int millis, long seed) {
         Random random = new Random(seed);
         repeat("publisher", millis, () -> {
@@ -100,7 +100,7 @@ final class SeededCluster {
         isPublishing = true;
     }
 
-    /** Lets requests and moves that are under way meet the faults, also on a slow machine. */
+    /** Waits so that requests and moves in flight are exposed to the faults, even on a slow machine. */
     void awaitWork() {
         Deadline.in(workMillis)
                 .awaitWhile(() -> verdict.violation().isEmpty()
@@ -130,7 +130,7 @@ final class SeededCluster {
         contents.sampleNext();
     }
 
-    /** Ends all faults, and checks the recovery: first without the stopped nodes, then with them. */
+    /** Clears all faults, and checks the recovery: first without the stopped nodes, then with them. */
     void calm() throws IOException, InterruptedException {
         isPublishing = false;
         heal();
@@ -145,8 +145,8 @@ final class SeededCluster {
     }
 
     /**
-     * The first node, from this one on, that meets the condition and whose disk the guarantees allow to lose: it is in no group of
-     * fewer than three. Call right after a calm.
+     * The first node, starting at {@code from}, that meets the condition and may lose its disk under the guarantees,
+     * because it is in no group of fewer than three. Call right after a calm.
      */
     Optional<SeededNode> dispensable(int from, Predicate<SeededNode> condition) {
         MetaImage image = workload.image();

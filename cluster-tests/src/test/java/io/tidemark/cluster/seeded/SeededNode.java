@@ -27,7 +27,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
-/** One node, over all its starts. The schedule's thread starts and stops it; any thread may look at it. */
+/** One node, across its restarts. The schedule's thread starts and stops it; any thread may inspect it. */
 final class SeededNode {
     private static final long STOP_MILLIS = 60_000;
 
@@ -58,7 +58,7 @@ final class SeededNode {
         return disk;
     }
 
-    /** From its start until its stop, whether it serves yet or not. */
+    /** True from start until stop, whether or not the node serves yet. */
     boolean isRunning() {
         return node != null;
     }
@@ -143,7 +143,7 @@ final class SeededNode {
         }
     }
 
-    /** What the program does when its node asks for it. */
+    /** Restarts the node if it has requested that, as the real program does. */
     void restartIfAsked() throws IOException, InterruptedException {
         if (restartReason != null) {
             LogManager.getLogger(SeededNode.class).info("{} restarts: {}", name(), restartReason);
@@ -164,7 +164,7 @@ final class SeededNode {
         }
     }
 
-    /** This node reaches no donor, as if its routes were down. */
+    /** Makes this node's snapshot transfers fail, as if its routes were down. */
     void failTransfers(Deadline until) {
         transfersFail = until;
     }
@@ -174,7 +174,7 @@ final class SeededNode {
         disk.heal();
     }
 
-    /** While it is stopped. */
+    /** Call while the node is stopped. */
     void wipe() {
         Trees.delete(directory);
         if (hasCopy()) {
@@ -186,7 +186,7 @@ final class SeededNode {
         return Files.exists(copy());
     }
 
-    /** While it is stopped. */
+    /** Call while the node is stopped. */
     void takeCopy() throws IOException {
         if (hasCopy()) {
             Trees.delete(copy());
@@ -194,7 +194,7 @@ final class SeededNode {
         Trees.copy(directory, copy());
     }
 
-    /** While it is stopped. */
+    /** Call while the node is stopped. */
     void restoreCopy() throws IOException {
         Trees.delete(directory);
         Files.move(copy(), directory);

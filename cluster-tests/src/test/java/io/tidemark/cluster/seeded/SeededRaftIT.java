@@ -7,7 +7,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fixed seeds, chosen for being short and for using many different activities. A change to the drawing gives them other ones. */
+/**
+ * Runs fixed seeds, chosen for being short and for using many different activities. A change to how schedules are drawn
+ * changes their activities.
+ */
 @Isolated("Ratis' injection points and the log are global")
 class SeededRaftIT {
     @ParameterizedTest(name = "seed {0}")

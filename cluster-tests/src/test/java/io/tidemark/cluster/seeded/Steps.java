@@ -25,10 +25,10 @@ final class Steps {
 
     private static final int BULK_MESSAGE_BYTES = 100_000;
 
-    /** Of bulk messages in a run: each calm reads all of them. */
+    /** The limit of bulk messages in a run, because each calm reads all of them. */
     private static final int BULK_MESSAGES_MAX = 700;
 
-    /** An ordered consumer is lent only if it is 5,000 messages behind. */
+    /** An ordered consumer is leased to a follower only if it lags by 5,000 messages. */
     private static final int LONG_STREAM_MESSAGES = 8000;
 
     private final Dice dice;
@@ -73,7 +73,7 @@ final class Steps {
         add("calm", SeededCluster::calm);
     }
 
-    /** Gives all streams something to lose. */
+    /** Publishes to all streams, so that each has data to lose. */
     void fill() {
         publish(streams, 5, dice.oneOf(100, 15_000, 15_000));
         pause(200);
@@ -123,7 +123,7 @@ final class Steps {
                 (workload, stream) -> workload.publish(stream, count, bytes));
     }
 
-    /** Enough to finish a segment, or to outgrow what is kept of a log for an absent member. */
+    /** Publishes enough to fill a segment, or to exceed the log retained for an absent member. */
     private void bulk() {
         String stream = dice.oneOf(streams);
         int count = Math.min(dice.oneOf(50, 220, 220), BULK_MESSAGES_MAX - bulkMessages);
@@ -178,7 +178,9 @@ final class Steps {
         onLinks("hold " + direction + lasting(millis), someLinks(), link -> link.hold(direction, Deadline.in(millis)));
     }
 
-    /** Many connections stand still with entries in them, and come back one by one: in any order, or node by node. */
+    /**
+     * Stalls many connections with entries in flight, then resumes them one by one: in random order, or node by node.
+     */
     private void stall() {
         List<Pair> stalled = dice.chance(70) ? links(pair -> true) : someLinks();
         add("wait up to 3 s until all streams take a publish", cluster -> {
@@ -203,7 +205,7 @@ final class Steps {
         }
     }
 
-    /** A held link goes on, or delivers what it holds and ends, or ends with it. */
+    /** A held link resumes, or delivers its held frames and closes, or closes and drops them. */
     private void resume(Pair pair) {
         boolean delivers = dice.chance(85);
         if (delivers) {
@@ -282,7 +284,7 @@ final class Steps {
             offline("restore from its copy", SeededNode::hasCopy, SeededNode::restoreCopy);
         } else {
             offline("copy", node -> true, SeededNode::takeCopy);
-            calm(); // The others must meet the node's next start, or they can't recognise the copy.
+            calm(); // The others must see the node's next start to recognise the copy as old.
         }
         hasCopy = !hasCopy;
     }

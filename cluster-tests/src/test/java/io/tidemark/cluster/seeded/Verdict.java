@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.LogManager;
 import org.jspecify.annotations.Nullable;
 
-/** The first violation of a run. Any thread. */
+/** Records the first violation of a run. Any thread. */
 final class Verdict {
-    /** An invariant that doesn't hold. Thrown, it ends the run. */
+    /** A violated invariant. Throwing it stops the run. */
     static final class Violation extends RuntimeException {
         Violation(Invariant invariant, String evidence) {
             super(invariant + ": " + evidence, null, false, false);

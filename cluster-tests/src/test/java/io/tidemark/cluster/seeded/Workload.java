@@ -22,8 +22,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * What clients and operators do, over the NATS protocol and through the nodes in turn. Under faults any request may be refused
- * or stay unanswered; what is answered goes into the {@link Ledger}. Any thread.
+ * The requests of clients and operators, sent over the NATS protocol through the nodes in turn. Under faults any
+ * request may be rejected or stay unanswered; the responses are recorded in the {@link Ledger}. Any thread.
  */
 final class Workload {
     private static final Logger LOG = LogManager.getLogger(Workload.class);
@@ -62,7 +62,7 @@ final class Workload {
         return !operations.isEmpty();
     }
 
-    /** The newest one on any running node. */
+    /** The newest image on any running node. */
     MetaImage image() {
         return nodes.stream()
                 .map(SeededNode::image)
@@ -81,7 +81,7 @@ final class Workload {
                 .thenApply(done -> done && streams.add(stream));
     }
 
-    /** @param otherwise for a stream that has so many replicas already */
+    /** @param otherwise the replica count to use if the stream already has {@code replicas} */
     void scale(String stream, int replicas, int otherwise) {
         int present = assignment(stream).map(found -> found.config().replicas()).orElse(0);
         operate("STREAM.UPDATE." + stream, config(stream, present == replicas ? otherwise : replicas));
@@ -121,7 +121,10 @@ final class Workload {
         return last;
     }
 
-    /** Reads the stream in the background with an ordered consumer and quick pulls: on a long stream, it is lent. */
+    /**
+     * Reads the stream in the background with an ordered consumer and quick pulls. On a long stream, the consumer is
+     * leased to a follower.
+     */
     void consume(String stream) {
         inBackground("consume-" + stream, through -> {
             JsonNode created = through.client()
@@ -219,7 +222,10 @@ final class Workload {
         return Client.isSuccess(client.request(subject, new byte[0]).join());
     }
 
-    /** Reads the whole stream from its leader, and checks it against the ledger. False if the reading broke off. */
+    /**
+     * Reads the whole stream from its leader, and checks it against the ledger. Returns false if the read was
+     * interrupted.
+     */
     boolean readBack(String stream) {
         Optional<Gateway> through = gateway();
         TreeMap<Long, String> missing = ledger.sequences(stream);

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's way to streams' leaders: asks whom it takes for it, and learns from refusals. */
+/**
+ * Routes a client's requests to stream leaders: sends to the presumed leader, and updates that guess from rejections.
+ */
 final class ClientLink {
     private static final long DEADLINE_NANOS = 700 * Timeline.MILLISECOND;
 
@@ -19,7 +21,7 @@ final class ClientLink {
     private final int address;
     private int believedLeader;
 
-    /** @param hosts by the number of their node */
+    /** @param hosts indexed by node number */
     ClientLink(SimulatedCluster cluster, List<? extends StreamHost> hosts, int address) {
         network = cluster.network;
         timeline = cluster.timeline;
@@ -32,7 +34,7 @@ final class ClientLink {
         return address;
     }
 
-    /** Asks once; {@code then} gets null where there was no answer in time, or none that says what happened. */
+    /** Sends the request once. {@code then} gets null on a timeout or if the outcome is unknown. */
     void ask(StreamRequest request, Consumer<@Nullable StreamResponse> then) {
         Pending pending = new Pending(then);
         int target = believedLeader;

@@ -35,13 +35,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold between the meta group, its reconcilers and the streams that they make and destroy. Told of everything;
- * its methods that check are named as the invariants are.
+ * Checks the invariants between the meta group, its reconcilers and the streams that they create and destroy. Observes
+ * all events; each checking method is named after its invariant.
  */
 final class ClusterInvariants implements RaftObserver {
     private final Violations violations = new Violations();
     private final Map<GroupId, GroupInvariants> groups = new HashMap<>();
-    /** By group: who has ever been in it, as of the last time. */
+    /** By group: every stream that has ever been in it, with its last assignment there. */
     private final Map<GroupId, Map<Integer, StreamAssignment>> recorded = new HashMap<>();
 
     private final Map<Integer, StreamAssignment> byNumber = new TreeMap<>();
@@ -65,7 +65,7 @@ final class ClusterInvariants implements RaftObserver {
         cluster = new SimulatedCluster(timeline, defect, this, clients);
     }
 
-    /** The one that is watched. */
+    /** The observed cluster. */
     SimulatedCluster cluster() {
         return cluster;
     }
@@ -78,12 +78,12 @@ final class ClusterInvariants implements RaftObserver {
         violations.violate(invariant, what);
     }
 
-    /** The newest that was committed. */
+    /** The newest committed image. */
     MetaImage image() {
         return image;
     }
 
-    /** What has happened, to see that something has. */
+    /** A summary of the run's events, to show that it wasn't trivial. */
     String summary() {
         return "streams=" + byNumber.size() + " deleted=" + tombstoned.size() + " destroyed=" + destroyed + " acked="
                 + acks
@@ -95,7 +95,7 @@ final class ClusterInvariants implements RaftObserver {
         return groups.computeIfAbsent(group, key -> new GroupInvariants(violations));
     }
 
-    // ---- of groups
+    // ---- groups
 
     @Override
     public void elected(SimulatedRaft<?, ?, ?> member, long term) {
@@ -141,7 +141,7 @@ final class ClusterInvariants implements RaftObserver {
         of(member.id()).storesAreIdenticalAtOneIndex(member, index);
     }
 
-    /** A new leader holds whatever was acknowledged. */
+    /** Checks that a new leader holds everything that was acknowledged. */
     @Override
     public void leading(SimulatedRaft<?, ?, ?> member, long term) {
         if (!of(member.id()).isNewest(term)) {
@@ -150,7 +150,7 @@ final class ClusterInvariants implements RaftObserver {
         image.streams().in(member.id()).forEach(stream -> ackedPublishIsReadable(member, stream));
     }
 
-    // ---- of what is wanted
+    // ---- desired state
 
     private void committed(MetaCommand command, Outcome<?, ?> outcome) {
         if (command.unwrapped() instanceof MetaCommand.DeleteStream delete
@@ -178,7 +178,10 @@ final class ClusterInvariants implements RaftObserver {
         }
     }
 
-    /** Whether the group goes on with another stream, or waits to be destroyed with it: it has dropped this one then. */
+    /**
+     * Whether another stream still uses the group, or has a tombstone in it. If so, the group has dropped just this
+     * stream.
+     */
     private static boolean isWantedElsewhere(MetaImage next, Tombstone dropped) {
         return next.streams().isInUse(dropped.group())
                 || next.tombstones().values().stream()
@@ -207,7 +210,7 @@ final class ClusterInvariants implements RaftObserver {
         }
     }
 
-    // ---- of what reconcilers do
+    // ---- reconcilers
 
     @Override
     public void formed(SimulatedNode node, GroupId group) {
@@ -238,8 +241,8 @@ final class ClusterInvariants implements RaftObserver {
     }
 
     /**
-     * Whether a majority of its replicas' disks is lost, or replaced by new ones that nobody can fill: then its data is. A
-     * group that shrinks has two members for a while, and needs both.
+     * Whether the stream's data is lost, because a majority of its replicas' disks were lost or replaced by ones that
+     * can't catch up. A shrinking group has two members for a while, and needs both.
      */
     boolean isLost(StreamAssignment stream) {
         if (stream.replicas().isMoving()
@@ -254,7 +257,7 @@ final class ClusterInvariants implements RaftObserver {
         return 2 * gone >= stream.peers().size();
     }
 
-    // ---- of what clients were told
+    // ---- responses to clients
 
     void createAnswered(int number) {
         answeredCreates.add(number);
@@ -287,7 +290,7 @@ final class ClusterInvariants implements RaftObserver {
         sent.computeIfAbsent(number, key -> new HashSet<>()).add(payload);
     }
 
-    /** @param sentAtNanos when it was sent for the first time */
+    /** @param sentAtNanos when the message was first sent */
     void publishAcked(int number, long sequence, String payload, long sentAtNanos) {
         acks++;
         String other = published.computeIfAbsent(number, key -> new TreeMap<>()).put(sequence, payload);
@@ -316,9 +319,9 @@ final class ClusterInvariants implements RaftObserver {
         });
     }
 
-    // ---- at the end
+    // ---- final checks
 
-    /** Everything is as it should be and nothing is under way; otherwise what it waits for. */
+    /** Null if the cluster has converged and nothing is in flight; otherwise what it is waiting for. */
     @Nullable
     String unsettled() {
         if (!image.tombstones().isEmpty()) {

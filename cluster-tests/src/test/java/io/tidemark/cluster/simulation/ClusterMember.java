@@ -32,14 +32,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what a node of a cluster runs behind its gateway: the meta group, its reconciler and the streams' groups. The cluster
- * is founded by all its nodes at once; one whose disk was lost joins.
+ * Runs a cluster node without its gateway: the meta group, its reconciler and the streams' groups. All nodes bootstrap
+ * the cluster together; a node whose disk was lost joins it.
  */
 final class ClusterMember implements Program, StreamHost, MetaLink {
     static final String CLUSTER = "00000000-0000-0001-0000-000000000001";
     static final GroupId META = MetaGroup.groupId(CLUSTER);
 
-    /** So few that the third stream shares a group. */
+    /** So few groups that the third stream shares one. */
     private static final PlacementPolicy POLICY = new PlacementPolicy(2, "");
 
     private static final long ENROL_NANOS = 300 * MILLISECOND;
@@ -51,10 +51,10 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
     private final Map<Integer, ClientLink> toLeaders = new HashMap<>();
     private @Nullable Running running;
 
-    /** What is gone after a crash. */
+    /** The in-memory state, which a crash discards. */
     private record Running(MetaGroup meta, StreamGroups groups) {}
 
-    /** @param members all of them, by the number of their node; this one is to be added */
+    /** @param members all members, indexed by node number; this one has yet to be added */
     ClusterMember(SimulatedNode node, SimulatedCluster cluster, List<ClusterMember> members, Outbox outbox) {
         this.node = node;
         this.cluster = cluster;
@@ -100,7 +100,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         running = null;
     }
 
-    /** Until the image shows this node, whose reconciler then begins. */
+    /** Retries until the image shows this node, then starts its reconciler. */
     private void enrol(MetaGroup meta, Reconciler reconciler) {
         NodeEntry shown = meta.image().nodes().get(node.peer().node());
         if (shown != null && shown.raft().id().equals(node.peer())) {
@@ -110,7 +110,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         if (!meta.image().clusterId().isEmpty()) {
             meta.submit(new MetaCommand.PutNode(entry()), this::others);
         } else if (meta.leads()) {
-            meta.submit(new MetaCommand.Found(CLUSTER, entry()));
+            meta.submit(new MetaCommand.BootstrapCluster(CLUSTER, entry()));
         } else if (!node.peer().equals(SimulatedNode.peer(node.id))) {
             meta.submit(new MetaCommand.PutNode(entry()), this::others).thenAccept(reply -> {
                 if (reply instanceof MetaReply.Refused) {
@@ -121,7 +121,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         node.later(ENROL_NANOS, () -> enrol(meta, reconciler));
     }
 
-    /** As an operator does where the last copy of a stream was on the disk that is lost. */
+    /** Does what an operator would do if the last replica of a stream was on the lost disk. */
     private void giveUpLostStores(MetaGroup meta) {
         for (int incarnation = 0; ; incarnation++) {
             PeerId lost = new PeerId(node.peer().node(), String.format("%08x", incarnation));
@@ -185,7 +185,9 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
                 : here.meta.handle(request);
     }
 
-    /** What one stream asks of another: a few nodes are tried. An answer that comes after a crash is lost. */
+    /**
+     * Sends a request from one stream to another, trying a few nodes. A response that arrives after a crash is lost.
+     */
     private CompletableFuture<StreamResponse> askLeader(StreamRequest request) {
         CompletableFuture<StreamResponse> answer = new CompletableFuture<>();
         askLeader(request, SimulatedCluster.NODES, node.boots(), answer);

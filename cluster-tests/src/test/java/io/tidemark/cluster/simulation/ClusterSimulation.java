@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of a whole cluster: the meta group, its reconcilers, and streams that come and go under load. Faults for a while,
- * then calm, then everything must be as it is wanted.
+ * A simulation of a whole cluster: the meta group, its reconcilers, and streams that are created and deleted under
+ * load. Faults are injected for a while; after they stop, the cluster must converge to the desired state.
  */
 final class ClusterSimulation implements Simulation {
     static final Kind KIND = new Of(
@@ -19,14 +19,17 @@ final class ClusterSimulation implements Simulation {
                     .toList(),
             ClusterSimulation::streamsComeAndGo);
 
-    /** Clients that have begun their work. */
+    /** The running clients of a simulation. */
     interface Workload {
-        /** Asked once the cluster has settled: the invariant that doesn't hold yet, a colon, and why; null where all do. */
+        /**
+         * Called once the cluster has converged. Returns an invariant that doesn't hold yet, as "name: reason"; null if
+         * all hold.
+         */
         @Nullable
         String unsettled();
     }
 
-    /** Runs of a cluster with that workload and these kinds of faults. */
+    /** Cluster simulations with this workload and these kinds of faults. */
     record Of(String name, List<Fault.Kind> kinds, Function<ClusterSimulation, Workload> workload) implements Kind {
         @Override
         public List<Fault> faults(long seed) {
@@ -85,7 +88,7 @@ final class ClusterSimulation implements Simulation {
         return new ClientLink(cluster, members, address);
     }
 
-    /** Faults have ended: nobody asks for anything any more. */
+    /** Whether faults have stopped, after which clients send no new requests. */
     boolean isCalm() {
         return faults.isCalm();
     }

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code -Dsimulation.seeds=N} runs the seeds 1 to N, 500 where it isn't given, {@code -Dsimulation.first=M} those from M on. */
+/**
+ * {@code -Dsimulation.seeds=N} runs the seeds 1 to N (500 by default); {@code -Dsimulation.first=M} starts at seed M.
+ */
 final class ClusterSimulationTest {
     private static final Simulation.Kind KIND = ClusterSimulation.KIND;
 

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What breaks a system whose consumers' state has two owners, or whose leaders count what they didn't see. */
+/**
+ * Scenarios that break a system in which consumer state has two owners, or in which leaders rely on what they didn't
+ * observe.
+ */
 final class ConsumerStoriesTest {
     private static final String INBOX = "in.1";
     private static final int LARGE_MESSAGES = 9;
@@ -45,7 +48,7 @@ final class ConsumerStoriesTest {
         assertThat(floor()).isEqualTo(1);
     }
 
-    /** A leader stands still for long while another serves the consumer; when it resumes, it removes nobody. */
+    /** A leader pauses for a long time while another serves the consumer; when it resumes, it removes no consumer. */
     @Test
     void aResumedLeaderDoesNotTakeItsPauseForInactivity() {
         stream.want(SimulatedConfigs.inactiveAfter("c", 5 * SECOND));
@@ -60,9 +63,9 @@ final class ConsumerStoriesTest {
         assertThat(stream.removed()).isEmpty();
     }
 
-    /** A leader stands still for so long that another redelivers what it had prepared, and answers the acks. */
+    /** A leader pauses for so long that another redelivers the messages it had prefetched, and confirms their acks. */
     @Test
-    void aResumedLeaderGivesOutNothingThatItHadPrepared() {
+    void aResumedLeaderDeliversNothingThatItHadPrefetched() {
         stream.want(SimulatedConfigs.durable("c"));
         for (int i = 0; i < 8; i++) {
             stream.publish("m" + i);
@@ -99,9 +102,9 @@ final class ConsumerStoriesTest {
         assertThat(stream.outbox.delivered()).hasSize(before);
     }
 
-    /** A consumer that nobody uses is removed, through the meta group, whoever leads. */
+    /** An inactive consumer is removed through the meta group, whichever node leads. */
     @Test
-    void aConsumerThatNobodyUsesIsRemovedByTheNextLeaderToo() {
+    void anInactiveConsumerIsRemovedByTheNextLeaderToo() {
         stream.want(SimulatedConfigs.inactiveAfter("c", 5 * SECOND));
         stream.script.pass(4 * SECOND);
         stream.leader().node().crash();
@@ -111,9 +114,12 @@ final class ConsumerStoriesTest {
         assertThat(stream.removed()).containsExactly("c");
     }
 
-    /** A push consumer is held by flow control when its leader dies: the next one asks again, and nothing is skipped. */
+    /**
+     * A push consumer is blocked by flow control when its leader dies: the next leader repeats the request, and nothing
+     * is skipped.
+     */
     @Test
-    void aPushHeldByFlowControlGoesOnUnderTheNextLeader() {
+    void aPushBlockedByFlowControlContinuesUnderTheNextLeader() {
         stream.outbox.listen("push");
         stream.want(SimulatedConfigs.pushed("c", "push"));
         for (int i = 0; i < LARGE_MESSAGES; i++) {
@@ -135,7 +141,7 @@ final class ConsumerStoriesTest {
         assertThat(stream.outbox.sent()).anyMatch(sent -> sent.headers().contains("Idle Heartbeat"));
     }
 
-    /** Stream sequences. */
+    /** The stream sequences of the delivered messages. */
     private Set<Long> delivered() {
         return stream.outbox.delivered().stream()
                 .map(sent -> DeliveredAs.parse(sent.reply()).streamSequence())
@@ -157,7 +163,7 @@ final class ConsumerStoriesTest {
     }
 
     private static StreamRequest pull() {
-        PullSpec spec = new PullSpec(1, 500 * Timeline.MILLISECOND, false, 0, 0, StreamRequest.Claim.NONE, "");
+        PullSpec spec = new PullSpec(1, 500 * Timeline.MILLISECOND, false, 0, 0, StreamRequest.PriorityFields.NONE, "");
         return new StreamRequest.Pull(StreamReplica.STREAM, "c", INBOX, spec);
     }
 

@@ -45,7 +45,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong on purpose, so that the invariants are seen to find it. Wraps what is real; changes nothing in it. */
+/**
+ * Deliberately planted bugs, which show that the invariants detect them. They wrap the production code without changing
+ * it.
+ */
 enum Defect {
     NONE("Nothing is wrong."),
 
@@ -220,7 +223,7 @@ enum Defect {
         }
 
         @Override
-        boolean bringsBelongings() {
+        boolean seedsFromFormerGroup() {
             return false;
         }
     },
@@ -261,7 +264,7 @@ enum Defect {
         this.sentence = sentence;
     }
 
-    /** What is wrong. */
+    /** A description of the defect. */
     String sentence() {
         return sentence;
     }
@@ -276,8 +279,8 @@ enum Defect {
         return true;
     }
 
-    /** Whether the founders of a stream's own group begin with what the former one holds. */
-    boolean bringsBelongings() {
+    /** Whether the initial members of a stream's own group start with the stream's data from its former group. */
+    boolean seedsFromFormerGroup() {
         return true;
     }
 
@@ -286,32 +289,32 @@ enum Defect {
         return true;
     }
 
-    /** How many messages one entry removes at most. */
+    /** The maximum number of messages that one entry removes. */
     int maxRemoved() {
         return FailingMachine.MAX_REMOVED;
     }
 
-    /** How often an entry fails that fails on one replica only. */
+    /** How many times in a row an entry fails, if it fails on one replica only. */
     int failuresInARow() {
         return 1;
     }
 
-    /** Whether a state machine is opened anew when an entry has failed. */
+    /** Whether a state machine is reopened after an entry has failed. */
     boolean forgetsFailedEntries() {
         return true;
     }
 
-    /** Whether what is told of a log counts the truncations that its disk hasn't done. */
+    /** Whether a log's reported position accounts for truncations that haven't reached the disk yet. */
     boolean awaitsTruncations() {
         return true;
     }
 
-    /** Whether votes are synced before they are told. */
+    /** Whether votes are synced before they are sent. */
     boolean syncsVotes() {
         return true;
     }
 
-    /** Whether a leader reads only once a majority has said that it still leads. */
+    /** Whether a leader serves reads only after a majority has confirmed its leadership. */
     boolean provesReads() {
         return true;
     }
@@ -341,15 +344,15 @@ enum Defect {
         return real;
     }
 
-    /** What else a node does with the images that it gets. */
+    /** A hook for additional handling of the images that a node receives. */
     void watchImage(MetaGroup meta, SimulatedNode node) {}
 
-    /** The images that a node sees when it has started, in order. */
+    /** The desired states that a node sees after it has started, in order. */
     List<DesiredStream> wantedAtBoot(DesiredStream wanted) {
         return List.of(wanted);
     }
 
-    /** Fills an installed range. */
+    /** Copies a snapshot's content into the range being installed. */
     void copy(View content, GroupStore old, WriteBatch batch) {
         copyRows(content, batch);
     }
@@ -380,7 +383,7 @@ enum Defect {
                 .forEach(host::destroy);
     }
 
-    /** A machine that applies something else than the log says. */
+    /** A state machine that applies something other than what the log says. */
     private static WrappedMachine applying(
             UnaryOperator<StreamEntry> change, ReplicatedStateMachine<StreamEntry, StreamReply, StreamEffect> real) {
         return new WrappedMachine(real) {

@@ -1,6 +1,6 @@
 package io.tidemark.cluster.simulation;
 
-/** What an ack subject says of a delivery. */
+/** The delivery count and sequences in an ack subject. */
 record DeliveredAs(int count, long streamSequence, long consumerSequence) {
     static final String PREFIX = "$JS.ACK.";
 

@@ -10,13 +10,13 @@ import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.state.StreamStateMachine;
 
 /**
- * A stream's state machine that removes little at once, so that small streams need several steps, and that throws now and
- * then on one replica, as one does whose memory contradicts its store.
+ * A stream state machine that removes only a few messages per entry, so that even small streams need several steps. It
+ * also throws occasionally on one replica, as a real one does if its memory contradicts its store.
  */
 final class FailingMachine extends Defect.WrappedMachine {
     static final int MAX_REMOVED = 2;
 
-    /** One entry in so many fails on a replica; on another one it is another. */
+    /** One in this many entries fails on a replica; each replica fails on different entries. */
     private static final int RARE = 61;
 
     private final int node;

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Something that happens to a node or its links.
+ * A fault of a node or its links.
  *
- * @param number counts a seed's faults from 1
- * @param victim the node; another one where the kind says so
- * @param lastsNanos until it is undone; for a clock how far it moves
+ * @param number the fault's position among its seed's faults, from 1
+ * @param victim the affected node, unless the kind selects another
+ * @param lastsNanos the time until the fault is undone; for a clock fault, the size of the jump
  */
 record Fault(int number, long atNanos, Kind kind, int victim, long lastsNanos) {
     enum Kind {
@@ -24,16 +24,16 @@ record Fault(int number, long atNanos, Kind kind, int victim, long lastsNanos) {
         DEAFNESS,
         CLOCK,
         DISTURBANCE,
-        /** Nothing is synced. */
+        /** No sync completes. */
         DISK_HANGS,
-        /** And the node comes back as another; once in a run. */
+        /** The node returns as a new incarnation. Once per run. */
         DISK_LOSS
     }
 
-    /** So often in a run. */
+    /** The number of disk hangs per run. */
     private static final int HANGS = 3;
 
-    /** All but the loss of a disk and one that hangs; the more often a kind is in it, the likelier it is. */
+    /** All kinds except disk loss and disk hangs. A kind that is listed more often is more likely. */
     static final List<Kind> LIKELY = List.of(
             Kind.CRASH,
             Kind.CRASH,
@@ -50,9 +50,9 @@ record Fault(int number, long atNanos, Kind kind, int victim, long lastsNanos) {
             Kind.DISTURBANCE);
 
     /**
-     * A seed's faults: the same ones whatever else happens, so that each can be left out without moving the others.
+     * A seed's faults. They don't depend on the course of the run, so each can be omitted without shifting the others.
      *
-     * @param kinds the more often one is in it, the likelier it is
+     * @param kinds a kind that is listed more often is more likely
      */
     static List<Fault> of(long seed, List<Kind> kinds, long fromNanos, long untilNanos) {
         SplittableRandom random = new SplittableRandom(~seed);

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Strikes a cluster with what is planned, and undoes it. */
+/** Injects the planned faults into a cluster, and undoes them. */
 final class Faults {
     private final SimulatedCluster cluster;
     private final Timeline timeline;
     private final Supplier<Optional<SimulatedNode>> leader;
     private boolean isCalm;
 
-    /** @param leader whoever leads the group that matters most */
+    /** @param leader supplies the current leader of the group under test */
     Faults(SimulatedCluster cluster, Supplier<Optional<SimulatedNode>> leader) {
         this.cluster = cluster;
         this.leader = leader;
@@ -24,7 +24,7 @@ final class Faults {
         }
     }
 
-    /** Nothing more happens, and links are as they should be; who is down will still boot. */
+    /** Stops injecting faults and restores the links. Nodes that are down will still boot. */
     void end() {
         timeline.trace("calm");
         isCalm = true;
@@ -32,7 +32,7 @@ final class Faults {
         cluster.network.disturb(0, 0, 0);
     }
 
-    /** Faults have ended: clients do what they should. */
+    /** Whether faults have stopped, after which clients behave correctly. */
     boolean isCalm() {
         return isCalm;
     }
@@ -76,7 +76,7 @@ final class Faults {
         });
     }
 
-    /** From the other nodes; some clients still reach it. */
+    /** Partitions the node from the other nodes; some clients still reach it. */
     private void isolate(SimulatedNode node, long lastsNanos) {
         for (SimulatedNode other : cluster.nodes) {
             cluster.network.cut(node.id, other.id);
@@ -85,7 +85,7 @@ final class Faults {
         reconnectAfter(lastsNanos);
     }
 
-    /** One of the others doesn't hear it. */
+    /** Cuts the link from the node to one other node. */
     private void deafen(SimulatedNode node, long lastsNanos) {
         int other = (node.id + 1 + timeline.below(2)) % SimulatedCluster.NODES;
         cluster.network.cut(node.id, other);

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What must hold of any group, whatever it replicates. */
+/** Checks the invariants of any Raft group, whatever it replicates. */
 final class GroupInvariants {
     private static final int HASHED_EVERY = 32;
 
@@ -35,7 +35,7 @@ final class GroupInvariants {
         return outcomeHashes.size();
     }
 
-    /** Whether nobody was elected in a later term. */
+    /** Whether no leader was elected in a later term. */
     boolean isNewest(long term) {
         return leaders.keySet().stream().allMatch(elected -> elected <= term);
     }
@@ -61,12 +61,12 @@ final class GroupInvariants {
         }
     }
 
-    /** Whoever has proposed the entries up to there knows what became of them. */
+    /** The index up to which the proposers of entries have been told the outcome. */
     long answeredIndex() {
         return answeredIndex;
     }
 
-    /** @param known what had been answered when it was asked for */
+    /** @param known the answered index at the time the read was requested */
     void readsAreFresh(SimulatedRaft<?, ?, ?> member, View read, long known) {
         Bytes applied = read.get(RaftTables.GROUP_STATE, SimulatedRaft.APPLIED);
         long index = applied == null ? 0 : new BytesReader(applied).i64();

@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What breaks a system that forms, deletes and forgets groups by what a node happens to know. */
+/** Scenarios that break a system that creates, deletes and forgets groups based on a single node's knowledge. */
 final class GroupStoriesTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Script script = cluster.script;
 
-    /** A one-replica stream's node gets a new disk: "wanted, not hosted" doesn't start the stream empty. */
+    /** A one-replica stream's node gets a new disk: being assigned but not hosted must not start the stream empty. */
     @Test
     void aStreamWhoseOnlyDiskIsLostIsNotStartedEmpty() {
         StreamAssignment stream = cluster.create(0, "A", 1);
@@ -32,8 +32,8 @@ final class GroupStoriesTest {
     }
 
     /**
-     * Of three replicas two get new disks, one after the other: they don't form an empty majority over the last good copy,
-     * and whoever leads was filled from it.
+     * Two of three replicas get new disks, one after the other. They must not form an empty majority against the last
+     * good replica, and any leader must have caught up from that replica.
      */
     @Test
     void twoNewDisksDontOverwriteTheThirdsCopy() {
@@ -53,7 +53,7 @@ final class GroupStoriesTest {
 
     /** Power is cut on all three before the group's first entry. */
     @Test
-    void aGroupThatLostItsPowerBeforeItsFirstEntryIsTheSameAfterwards() {
+    void aGroupSurvivesAPowerCutBeforeItsFirstEntry() {
         cluster.createLater(0, "A", 3);
         script.until(
                 "all have made their directories",
@@ -70,7 +70,7 @@ final class GroupStoriesTest {
 
     /** A stream is deleted and created again; a third client publishes through a gateway with the old image. */
     @Test
-    void anOldImageGetsNothingAckedByTheStreamOfThePast() {
+    void aStaleGatewayGetsNoAckFromTheDeletedStream() {
         StreamAssignment old = cluster.create(0, "A", 3);
         script.pass(SECOND);
         cluster.isolate(2);
@@ -93,9 +93,9 @@ final class GroupStoriesTest {
         assertThat(cluster.holds(2, old)).isFalse();
     }
 
-    /** A stream is deleted and created again while its only replica can't be reached, and may well run. */
+    /** A stream is deleted and created again while its only replica is unreachable and may still be running. */
     @Test
-    void aNameIsNotHandedOnWhileItsFormerOwnerMayRun() {
+    void aStreamNameIsNotReusedWhileItsFormerOwnerMayRun() {
         StreamAssignment old = cluster.create(0, "A", 1);
         int home = SimulatedNode.idOf(old.peers().get(0));
         int gateway = (home + 1) % SimulatedCluster.NODES;
@@ -124,9 +124,12 @@ final class GroupStoriesTest {
         assertThat(script.answer(cluster.publish(again, "new"))).isEqualTo(1);
     }
 
-    /** A stream gives up a subject in an update that its leader doesn't hear of, and acks what old gateways send. */
+    /**
+     * An update removes a subject from a stream, but its leader doesn't learn of it and keeps acking what stale
+     * gateways send.
+     */
     @Test
-    void aSubjectIsNotHandedOnBeforeItsFormerOwnerKnows() {
+    void aSubjectIsNotReassignedBeforeItsFormerOwnerKnows() {
         StreamAssignment old = cluster.create(0, SimulatedConfigs.stream("A", 1, List.of("a.>", "b.>")));
         int home = SimulatedNode.idOf(old.peers().get(0));
         int gateway = (home + 1) % SimulatedCluster.NODES;
@@ -154,11 +157,11 @@ final class GroupStoriesTest {
         assertThat(script.answer(cluster.publish(old, "b.1", "refused"))).isZero();
         assertThat(script.answer(cluster.publish(taker, "new"))).isEqualTo(1);
         script.pass(SECOND);
-        assertThat(cluster.image(gateway).stream(old.number()).orElseThrow().givenUp())
+        assertThat(cluster.image(gateway).stream(old.number()).orElseThrow().released())
                 .isEmpty();
     }
 
-    /** A replica that was away while its stream was deleted finds the tombstone that waits for it. */
+    /** A replica that was offline while its stream was deleted still finds the tombstone. */
     @Test
     void aTombstoneWaitsForAReplicaThatWasAwayForLong() {
         StreamAssignment stream = cluster.create(0, "A", 3);
@@ -177,9 +180,9 @@ final class GroupStoriesTest {
         assertThat(cluster.holds(2, stream)).isFalse();
     }
 
-    /** A destruction is reported, the tombstone dropped, and then the power cut: nothing comes back. */
+    /** A destruction is reported, the tombstone dropped, and then the power cut: the stream must not reappear. */
     @Test
-    void whatWasReportedAsDestroyedStaysSoAfterAPowerCut() {
+    void aGroupReportedAsDestroyedStaysDestroyedAfterAPowerCut() {
         StreamAssignment stream = cluster.create(0, "A", 3);
         script.answer(cluster.publish(stream, "m"));
         cluster.deleteLater(0, "A");
@@ -198,7 +201,9 @@ final class GroupStoriesTest {
         }
     }
 
-    /** A node learns of a create and of the delete at once: it has destroyed what it began when it reports. */
+    /**
+     * A node learns of a create and of the delete at once: it must destroy the group that it started before it reports.
+     */
     @Test
     void aNodeThatLearnsOfACreateAndItsDeleteAtOnceLeavesNothingBehind() {
         script.pass(SECOND);

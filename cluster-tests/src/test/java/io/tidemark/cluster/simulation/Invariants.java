@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold of a stream's group and its clients, whatever happens. Told of everything; remembers the first thing that
- * doesn't hold. Its methods that check are named as the invariants are.
+ * Checks the invariants of a stream's group and its clients. Observes all events and remembers the first violation.
+ * Each checking method is named after its invariant.
  */
 final class Invariants implements RaftObserver {
     private static final long LINGERING_NANOS = 2 * Timeline.SECOND;
@@ -60,16 +60,16 @@ final class Invariants implements RaftObserver {
         return violations;
     }
 
-    /** What has happened, to see that something has. */
+    /** A summary of the run's events, to show that it wasn't trivial. */
     String summary() {
         return "published=" + published.size() + " deliveries=" + deliveries + " confirmed=" + confirmations + " terms="
                 + group.terms() + " installs=" + installs + " entries=" + group.entries();
     }
 
-    /** A consumer, and what its clients have seen and said. */
+    /** A consumer, with what its clients have received and sent. */
     private record Watched(
             AckPolicy policy, int maxDeliver, TreeSet<Long> acksSent, Set<Long> received, Map<Long, Long> confirmedAt) {
-        /** Whether a client has asked to settle it. */
+        /** Whether a client has asked to settle the message. */
         boolean mayBeSettled(long sequence) {
             return policy == AckPolicy.ALL ? acksSent.ceiling(sequence) != null : acksSent.contains(sequence);
         }
@@ -90,7 +90,7 @@ final class Invariants implements RaftObserver {
         violations.violate(invariant, what);
     }
 
-    // ---- of replicas
+    // ---- replicas
 
     @Override
     public void formed(SimulatedNode node, GroupId formed) {}
@@ -120,7 +120,7 @@ final class Invariants implements RaftObserver {
         group.told(member, isSynced, what);
     }
 
-    /** Reads a replica that believes that it leads, and checks what it shows. */
+    /** Reads from a replica that believes it is the leader, and checks the result. */
     void read(SimulatedRaft<?, ?, ?> member) {
         long known = group.answeredIndex();
         member.read().thenAccept(view -> {
@@ -148,7 +148,7 @@ final class Invariants implements RaftObserver {
         group.applied(member, position, commands, replies);
     }
 
-    /** But for whole ranges, which cost nothing: they are one step. */
+    /** Removals of whole ranges are exempt: they are a single cheap step. */
     private void anEntryRemovesLittle(Object effect) {
         if (effect instanceof StreamEffect.MessagesRemoved removed && removed.cause() == StreamEffect.Cause.PURGE) {
             long count = removed.ranges().stream()
@@ -180,7 +180,7 @@ final class Invariants implements RaftObserver {
         }
     }
 
-    /** A message that is there and that nobody was given yet is recorded, whatever became of the deliveries before it. */
+    /** The first delivery of a stored message must be recorded, whatever became of the deliveries before it. */
     private void refusedDeliveriesCostOnlyThemselves(
             SimulatedRaft<?, ?, ?> member, StreamCommand command, StreamReply reply) {
         if (!(command instanceof StreamCommand.RecordProgress progress)
@@ -218,7 +218,10 @@ final class Invariants implements RaftObserver {
         group.storesAreIdenticalAtOneIndex(member, index);
     }
 
-    /** A new leader is ready: it holds whatever was acked before, unless it has slept through the election of another. */
+    /**
+     * Checks that a new, ready leader holds everything acked before, unless it was paused while another leader was
+     * elected.
+     */
     @Override
     public void leading(SimulatedRaft<?, ?, ?> member, long term) {
         if (group.isNewest(term)) {
@@ -226,13 +229,13 @@ final class Invariants implements RaftObserver {
         }
     }
 
-    // ---- of publishers
+    // ---- publishers
 
     void mayBeDeleted(long sequence) {
         deletable.add(sequence);
     }
 
-    /** Everything before the sequence. */
+    /** Covers all sequences before {@code end}. */
     void mayBePurged(long end) {
         for (long sequence = 1; sequence < end; sequence++) {
             deletable.add(sequence);
@@ -277,7 +280,7 @@ final class Invariants implements RaftObserver {
         return switch (config.retention()) {
             case LIMITS -> false;
             case WORK_QUEUE -> isAckSent(sequence);
-            // Before the first consumer nobody is interested.
+            // Before the first consumer exists, no message has interest.
             case INTEREST -> isAckSent(sequence) || isReceivedByNobody(sequence);
         };
     }
@@ -290,9 +293,12 @@ final class Invariants implements RaftObserver {
         return consumers.values().stream().noneMatch(consumer -> consumer.received.contains(sequence));
     }
 
-    // ---- of consumers
+    // ---- consumers
 
-    /** A message is on its way out of a node, as {@code ackReply} says; what has another reply is a status or a confirmation. */
+    /**
+     * Called when a node sends a message. It is a delivery if {@code ackReply} is an ack subject, and otherwise a
+     * status or a confirmation.
+     */
     void leaves(SimulatedNode node, String consumer, String ackReply) {
         SimulatedRaft<?, ?, ?> raft = node.member(StreamReplica.GROUP);
         if (!ackReply.startsWith(DeliveredAs.PREFIX) || raft == null) {
@@ -333,7 +339,7 @@ final class Invariants implements RaftObserver {
         watched(consumer).confirmedAt.putIfAbsent(sequence, moment);
     }
 
-    // ---- at the end
+    // ---- final checks
 
     void atTheEnd(SimulatedNode node) {
         SimulatedRaft<?, ?, ?> raft = node.member(StreamReplica.GROUP);
@@ -412,7 +418,7 @@ final class Invariants implements RaftObserver {
         }
     }
 
-    /** True where the consumer has got all there is, and everything is settled. */
+    /** True if the consumer has received all messages, and all are settled. */
     boolean isServed(GroupStore store, String consumerId) {
         ConsumerSnapshot consumer = new ConsumerReader(store, StreamReplica.STREAM).find(consumerId);
         if (consumer == null || !consumer.pending().isEmpty()) {
@@ -426,7 +432,7 @@ final class Invariants implements RaftObserver {
         }
     }
 
-    /** Where the consumer is. */
+    /** Describes the consumer's position. */
     String describe(GroupStore store, String consumerId) {
         ConsumerSnapshot consumer = new ConsumerReader(store, StreamReplica.STREAM).find(consumerId);
         return consumerId + ": "

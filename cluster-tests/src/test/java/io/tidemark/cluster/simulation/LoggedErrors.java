@@ -10,7 +10,7 @@ import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.config.Property;
 import org.jspecify.annotations.Nullable;
 
-/** What is logged as an error by what is simulated: nothing, if all goes well. Its other lines are dropped. */
+/** Captures the errors that the simulated code logs; a correct run has none. Other log lines are dropped. */
 final class LoggedErrors extends AbstractAppender {
     private static final List<String> LOGGERS = List.of("io.tidemark.stream", "io.tidemark.meta");
     private static final LoggedErrors INSTANCE = install();
@@ -34,7 +34,7 @@ final class LoggedErrors extends AbstractAppender {
         return errors;
     }
 
-    /** The first one on this thread since the last call; null where there was none. */
+    /** The first error on this thread since the last call; null if there was none. */
     static @Nullable String take() {
         String found = INSTANCE.first.get();
         INSTANCE.first.remove();

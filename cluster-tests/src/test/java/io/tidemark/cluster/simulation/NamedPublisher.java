@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to whatever stream a gateway's image shows under a name; one message at a time, offered until it is answered. */
+/**
+ * Publishes to the stream that a gateway's image currently has under a name: one message at a time, retried until it is
+ * answered.
+ */
 final class NamedPublisher {
     private static final int WINDOW = 8;
     private static final long OPEN_NANOS = 600 * SECOND;

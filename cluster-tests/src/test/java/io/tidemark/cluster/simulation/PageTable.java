@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** A table of the simulation's page, between two comments with its name. */
+/** A table in docs/simulation.md, between two comments with its name. */
 record PageTable(String name) {
     private static final Path PAGE = Path.of("..", "docs", "simulation.md");
     private static final int HEADER_LINES = 2;
@@ -23,7 +23,7 @@ record PageTable(String name) {
                 .toList();
     }
 
-    /** Puts this in its place. */
+    /** Replaces the table. */
     void write(String table) throws IOException {
         String page = Files.readString(PAGE);
         Files.writeString(PAGE, page.substring(0, begin(page)) + table + page.substring(end(page)));

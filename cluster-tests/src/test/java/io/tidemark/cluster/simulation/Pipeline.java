@@ -14,8 +14,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.config.ConsumerConfig;
@@ -73,7 +73,7 @@ final class Pipeline implements ClusterSimulation.Workload {
         timeline.after(SECOND, this::setUp);
     }
 
-    /** Asks for the first thing that is missing, until nothing is. */
+    /** Creates the first missing stream or consumer, and repeats until all exist. */
     private void setUp() {
         MetaImage image = simulation.invariants.image();
         Optional<StreamConfig> missing = STREAMS.stream()
@@ -122,13 +122,16 @@ final class Pipeline implements ClusterSimulation.Workload {
 
     private void pull() {
         StreamRequest.PullSpec spec =
-                new StreamRequest.PullSpec(100, SECOND, false, 0, 0, StreamRequest.Claim.NONE, "");
+                new StreamRequest.PullSpec(100, SECOND, false, 0, 0, StreamRequest.PriorityFields.NONE, "");
         link.ask(
                 new StreamRequest.Pull(assigned(ORIGIN).number(), CONSUMER, INBOX, spec),
                 response -> timeline.after(SECOND / 2, this::pull));
     }
 
-    /** Offers the next message of a batch, in a frame of its own, until that is applied. The last batch may stay open. */
+    /**
+     * Sends the next message of a batch in its own frame, and retries until the frame is applied. The last batch may
+     * stay open.
+     */
     private void publish() {
         int batch = frames / BATCH;
         int place = frames % BATCH + 1;
@@ -163,7 +166,7 @@ final class Pipeline implements ClusterSimulation.Workload {
 
     private static boolean isAccepted(FrameOutcome outcome) {
         return outcome instanceof FrameOutcome.Appended appended
-                && appended.exceptions().stream().noneMatch(Exceptional.NotStored.class::isInstance);
+                && appended.exceptions().stream().noneMatch(MessageOutcome.NotStored.class::isInstance);
     }
 
     private static String payload(int batch, int place) {

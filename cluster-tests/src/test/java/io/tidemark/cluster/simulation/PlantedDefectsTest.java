@@ -14,15 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The page's table of planted defects is the code's, and each is found as the table says. {@code
- * -Dsimulation.rewrite=true} writes it anew.
+ * Checks that the documented table of planted defects matches the code, and that each defect is found as the table
+ * says. {@code -Dsimulation.rewrite=true} regenerates the table.
  */
 final class PlantedDefectsTest {
     private static final PageTable TABLE = new PageTable("defects");
     private static final String HEADER =
             "| defect | what is wrong | simulation | seed | found by |\n|---|---|---|---|---|\n";
 
-    /** Where the code has changed since the table was written, one of the next seeds does. */
+    /** If the code has changed since the table was generated, one of this many following seeds must find the defect. */
     private static final int TRIED_SEEDS = 30;
 
     private static final int MAX_SEED = 1000;
@@ -72,7 +72,7 @@ final class PlantedDefectsTest {
         return Arrays.stream(Defect.values()).filter(defect -> defect != Defect.NONE);
     }
 
-    /** The defect's row, with the first seed that turns it red. */
+    /** The defect's row, with the first seed that detects it. */
     private static String found(Defect defect) {
         long seed = LongStream.rangeClosed(1, MAX_SEED)
                 .filter(tried -> defect.kind().run(tried, defect).violation() != null)

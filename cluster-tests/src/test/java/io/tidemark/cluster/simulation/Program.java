@@ -1,10 +1,10 @@
 package io.tidemark.cluster.simulation;
 
-/** What a node runs; everything that it keeps in memory is gone after a crash. */
+/** The software that a simulated node runs. A crash discards all its in-memory state. */
 interface Program {
-    /** The node starts: nothing runs on it yet but its disk holds what it held. */
+    /** The node starts: nothing runs on it yet, but its disk has kept its contents. */
     void boot();
 
-    /** The node has lost its power. */
+    /** The node has lost power. */
     void crashed();
 }

@@ -12,7 +12,7 @@ import io.tidemark.stream.model.JetStreamApiError;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What breaks a system whose proposals aren't counted. */
+/** Scenarios that break a system whose proposals aren't numbered. */
 final class ProposalStoriesTest {
     private static final FrameOperation REFUSED =
             new FrameOperation.Nothing(JetStreamApiError.SYSTEM_UNAVAILABLE.rejected());
@@ -20,9 +20,12 @@ final class ProposalStoriesTest {
     private final ScriptedStream stream = new ScriptedStream(SimulatedConfigs.stream("S", 3));
     private final ProposerId proposer = stream.newProposer();
 
-    /** Frames 5 to 8 are in flight, and 6 is refused: without something in its place, 7 and all later ones are gaps. */
+    /**
+     * Frames 5 to 8 are in flight, and 6 is rejected: without a placeholder for it, 7 and all later frames would follow
+     * a gap.
+     */
     @Test
-    void framesBehindARefusedOneGetThrough() {
+    void framesAfterARefusedOneGetThrough() {
         for (int number = 1; number <= 5; number++) {
             stream.submit(proposer, number, message("m" + number));
         }
@@ -37,7 +40,7 @@ final class ProposalStoriesTest {
         assertThat(firstSequence(stream.submit(proposer, 8, message("m8")))).isEqualTo(7);
     }
 
-    /** The old leader's copy is already in the new leader's log while something else is sent in its place. */
+    /** The old leader's copy of a frame is already in the new leader's log while a replacement is sent. */
     @Test
     void theCopyThatIsAppliedFirstDecidesWhatItsPublisherIsTold() {
         stream.submit(proposer, 1, message("m1"));
@@ -70,7 +73,7 @@ final class ProposalStoriesTest {
         assertThat(stream.stored(stream.leader().node()).state().messages()).isEqualTo(2);
     }
 
-    /** A publisher that was quiet for an hour publishes and gets no answer. */
+    /** A publisher that was idle for an hour publishes, and must get an answer. */
     @Test
     void aPublisherThatWasQuietForAnHourIsAnswered() {
         stream.submit(proposer, 1, message("m1"));

@@ -9,16 +9,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Raft keeps of one member: the term and the vote, and the log. What was synced survives a power cut; so does what was
- * synced once and overwritten since, until that is synced, too.
+ * The persistent Raft state of one member: term, vote and log. Synced data survives a power cut. So do synced entries
+ * that were overwritten since, until the overwrite is synced too.
  */
 final class RaftDisk {
     /**
-     * A log entry. Compared by identity where an own proposal is looked up.
+     * A log entry. Compared by identity when a member looks up its own proposal.
      *
-     * @param proposedInTerm the term its proposer led in when it was built
-     * @param commands none for a term's first entry, for a read's and for a change of members
-     * @param members who belongs to the group from this entry on; null where it doesn't change them
+     * @param proposedInTerm the term in which its proposer led when the entry was built
+     * @param commands empty for a term's first entry, a read's entry and a membership change
+     * @param members the group's members from this entry on; null if the entry doesn't change them
      */
     record LogEntry(
             long term,
@@ -37,17 +37,17 @@ final class RaftDisk {
 
     private long syncedTerm;
     private @Nullable PeerId syncedVote;
-    /** The last entry that the log doesn't hold any more. */
+    /** The index of the last entry that was compacted away. */
     long baseIndex;
 
     long baseTerm;
     final List<LogEntry> entries = new ArrayList<>();
     long syncedIndex;
 
-    /** The last entry that was synced when the disk was last heard of: a truncation that it hasn't done doesn't lower it. */
+    /** The last synced index that the disk has reported. A truncation that hasn't reached the disk doesn't lower it. */
     long reportedIndex;
 
-    /** Synced entries that the log has truncated, the disk not yet. */
+    /** Synced entries that are truncated in the log but not yet on the disk. */
     private List<LogEntry> overwritten = List.of();
 
     private long overwrittenFrom;
@@ -61,7 +61,7 @@ final class RaftDisk {
         return membersAt(lastIndex());
     }
 
-    /** As of an index that the log still holds. */
+    /** The members as of an index that the log still holds. */
     List<Peer> membersAt(long index) {
         for (int i = (int) (index - baseIndex) - 1; i >= 0; i--) {
             List<Peer> changed = entries.get(i).members();
@@ -88,7 +88,7 @@ final class RaftDisk {
         return entries.get((int) (index - baseIndex - 1));
     }
 
-    /** Of the base or an entry behind it. */
+    /** The term of the base or of an entry after it. */
     long termAt(long index) {
         return index == baseIndex ? baseTerm : at(index).term();
     }
@@ -105,7 +105,7 @@ final class RaftDisk {
         syncedIndex = Math.min(syncedIndex, lastIndex());
     }
 
-    /** All that was written until now is durable. */
+    /** Makes everything written so far durable. */
     void sync() {
         overwritten = List.of();
         syncedIndex = lastIndex();
@@ -122,7 +122,7 @@ final class RaftDisk {
         return syncedTerm == term && Objects.equals(syncedVote, votedFor);
     }
 
-    /** Forgets the entries up to there, which a snapshot holds. */
+    /** Drops the entries up to the index, which a snapshot covers. */
     void compact(long index) {
         if (index > baseIndex) {
             long compactedTerm = termAt(index);
@@ -136,7 +136,7 @@ final class RaftDisk {
         }
     }
 
-    /** Begins anew behind an installed snapshot. */
+    /** Restarts the log after an installed snapshot. */
     void reset(long index, long indexTerm, List<Peer> members) {
         entries.clear();
         baseMembers = members;
@@ -145,7 +145,7 @@ final class RaftDisk {
         sync();
     }
 
-    /** A power cut: of what wasn't synced, so many entries made it all the same. */
+    /** A power cut, which {@code lucky} of the unsynced entries survive. */
     void crash(int lucky) {
         long kept = Math.min(lastIndex(), syncedIndex + lucky);
         entries.subList((int) (kept - baseIndex), entries.size()).clear();

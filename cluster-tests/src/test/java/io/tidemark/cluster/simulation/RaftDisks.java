@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's directories of groups: a group is formed here once, and one that left keeps its term and vote. What is made and
- * removed here is durable at once; logs are when they are synced.
+ * A node's group directories. A group is created here only once, and a member that has left keeps its term and vote.
+ * Creating and removing a directory is durable at once; logs are durable when synced.
  */
 final class RaftDisks {
     private record Ballot(long term, @Nullable PeerId votedFor) {}
@@ -33,7 +33,7 @@ final class RaftDisks {
     }
 
     /**
-     * The group's directory, made where it isn't there.
+     * The group's directory, which is created if missing.
      *
      * @param initialMembers empty for a member that joins
      */
@@ -69,7 +69,7 @@ final class RaftDisks {
         formed.remove(group);
     }
 
-    /** Of what wasn't synced some made it all the same. */
+    /** A power cut, which some of the unsynced entries survive. */
     void crash(Timeline timeline) {
         held.values().forEach(disk -> disk.crash(timeline.below(disk.unsynced() + 1)));
     }

@@ -7,26 +7,26 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.Position;
 import java.util.List;
 
-/** Told what the simulated Raft and its hosts do, as it happens. */
+/** Receives the events of the simulated Raft and its hosts as they happen. */
 interface RaftObserver {
-    /** A node makes its member of a new group. */
+    /** A node creates its member of a new group. */
     void formed(SimulatedNode node, GroupId group);
 
-    /** A node is about to destroy its member, or what it holds of the group. */
+    /** A node is about to destroy its member, or its data of the group. */
     void destroying(SimulatedNode node, GroupId group);
 
-    /** All that this incarnation held is gone, and so is it. */
+    /** This incarnation of a node is gone, with all its data. */
     void diskLost(PeerId peer);
 
     void elected(SimulatedRaft<?, ?, ?> member, long term);
 
-    /** The listener of a member hears that it leads. */
+    /** A member's listener is notified that the member leads. */
     void leading(SimulatedRaft<?, ?, ?> member, long term);
 
     /** A member drops the entries of its log from the index on. */
     void truncated(SimulatedRaft<?, ?, ?> member, long index);
 
-    /** A member vouches towards another one for something that its disk holds. */
+    /** A member tells another member something that must be durable on its disk. */
     void told(SimulatedRaft<?, ?, ?> member, boolean isSynced, String what);
 
     void applied(
@@ -35,6 +35,6 @@ interface RaftObserver {
             List<? extends Command> commands,
             List<? extends Outcome<?, ?>> outcomes);
 
-    /** A member's content was replaced by another's. */
+    /** A member's content was replaced by a snapshot from another member. */
     void installed(SimulatedRaft<?, ?, ?> member, long index);
 }

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What breaks a system that reads what it has, or that gives up what it has before it has something better. */
+/**
+ * Scenarios that break a system that serves reads from unconfirmed local state, or that discards its data before a
+ * snapshot is fully installed.
+ */
 final class ReadAndInstallStoriesTest {
     private static final int ENTRIES_OF_A_LOG = 60;
 
     private final ScriptedStream stream = new ScriptedStream(SimulatedConfigs.stream("S", 3));
 
-    /** A leader stands still for 3.5 s, another is elected and commits, the first resumes and is read at once. */
+    /** A leader pauses for 3.5 s, another is elected and commits, and the first is read as soon as it resumes. */
     @Test
     void aLeaderThatResumesReadsNothingStale() {
         stream.publish("old");
@@ -49,7 +52,10 @@ final class ReadAndInstallStoriesTest {
         });
     }
 
-    /** A replica that is being filled loses its power, the donor dies for ever: with the third there is a majority. */
+    /**
+     * A replica loses power during a snapshot install, and the sender dies permanently: the replica and the third
+     * member still form a majority.
+     */
     @Test
     void anInterruptedInstallLeavesAReplicaThatStillCounts() {
         stream.publish("first");
@@ -70,7 +76,7 @@ final class ReadAndInstallStoriesTest {
                 .isEqualTo(stream.stored(stream.leader().node()).state());
     }
 
-    /** The leader that asked for the install dies while it is under way. */
+    /** The leader that requested the snapshot install dies while it is in progress. */
     @Test
     void aReplicaWhoseInstallLostItsLeaderTakesEntriesAgain() {
         SimulatedNode lagging = stream.follower();
@@ -84,7 +90,7 @@ final class ReadAndInstallStoriesTest {
         assertThat(stream.stored(lagging).find(acked)).isNotNull();
     }
 
-    /** Until the others' logs don't reach back to what it has. */
+    /** Keeps the node away until the others have compacted their logs past its last entry. */
     private void fallBehind(SimulatedNode node) {
         node.crash();
         long held = stream.log(node).lastIndex();

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs that were red once, with the faults that it took; and how such a run is found. */
+/**
+ * Regression tests for seeds that once failed, with the faults needed to reproduce them; and a test of shrinking a
+ * failed run.
+ */
 final class RedSeedsTest {
     @ParameterizedTest(name = "seed {0}, faults {1}")
     @CsvSource({
@@ -18,7 +21,7 @@ final class RedSeedsTest {
         "189, ''",
         // A member that was elected while its stream was being destroyed kept a leader without content.
         "16, ''",
-        // A create came again when its stream was deleted and destroyed, and created it again.
+        // A create was retried after its stream was deleted and destroyed, and recreated the stream.
         "481, 1 2 3"
     })
     void clusterHolds(long seed, String faults) {
@@ -35,7 +38,7 @@ final class RedSeedsTest {
         assertThat(result.violation()).isNull();
     }
 
-    /** A node that was away while a stream left its group went on to serve it there (1313), and made it anew (1799). */
+    /** A node that was offline while a stream left its group kept serving it there (1313), and recreated it (1799). */
     @ParameterizedTest(name = "seed {0}")
     @CsvSource({"1313", "1799"})
     void pipelineHolds(long seed) {
@@ -43,7 +46,7 @@ final class RedSeedsTest {
     }
 
     @Test
-    void aRedRunIsShrunkToTheFaultsThatItNeeds() {
+    void aFailedRunIsShrunkToTheFaultsThatItNeeds() {
         Defect defect = Defect.ACK_BEFORE_COMMIT;
         long seed = 1;
         while (StreamSimulation.KIND.run(seed, defect).violation() == null) {

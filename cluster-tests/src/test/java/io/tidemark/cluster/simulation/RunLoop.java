@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Lets a timeline go on until a run is over, or something doesn't hold. */
+/** Advances a timeline until the run is over or an invariant is violated. */
 final class RunLoop {
     private RunLoop() {}
 

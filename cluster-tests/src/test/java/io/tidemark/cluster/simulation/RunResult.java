@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a run.
+ * The result of a simulation run.
  *
- * @param violation null where everything held
- * @param traceHash the same for the same run
+ * @param violation null if all invariants held
+ * @param traceHash equal for identical runs
  * @param tail the end of the trace
- * @param summary what has happened, to see that something has
+ * @param summary the run's events, to show that it wasn't trivial
  */
 record RunResult(@Nullable Violation violation, long traceHash, List<String> tail, String summary) {}

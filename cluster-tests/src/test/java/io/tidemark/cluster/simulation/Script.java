@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Leads a timeline from one state to the next; nothing happens by chance but small delays. */
+/** Advances a timeline under a test's control; nothing is random except small delays. */
 final class Script {
     private static final long TIMEOUT_NANOS = 60 * Timeline.SECOND;
 
@@ -17,12 +17,12 @@ final class Script {
         this.violations = violations;
     }
 
-    /** Lets things happen until it is so. */
+    /** Advances until the condition holds. */
     void until(String what, BooleanSupplier isSo) {
         run(what, isSo, TIMEOUT_NANOS);
     }
 
-    /** Lets things happen for so long. */
+    /** Advances by this much time. */
     void pass(long nanos) {
         long end = timeline.nowNanos() + nanos;
         timeline.after(nanos, () -> {});
@@ -40,7 +40,7 @@ final class Script {
                 .isTrue();
     }
 
-    /** What comes of it, once it has. */
+    /** Advances until the future completes, and returns its result. */
     <T> T answer(CompletableFuture<T> future) {
         until("there is an answer", future::isDone);
         return future.join();

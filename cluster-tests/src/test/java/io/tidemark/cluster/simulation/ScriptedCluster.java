@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** A cluster of three, led by a test: nobody asks for anything and nothing fails but by it. */
+/** A three-node cluster driven by a test, which is the only source of requests and faults. */
 final class ScriptedCluster {
     private static final String ACCOUNT = "ACC";
     private static final long RETRY_NANOS = 50 * MILLISECOND;
@@ -57,7 +57,7 @@ final class ScriptedCluster {
         return cluster.nodes.get(id);
     }
 
-    /** The image that the node has. */
+    /** The node's current image. */
     MetaImage image(int node) {
         return meta(node).image();
     }
@@ -70,7 +70,7 @@ final class ScriptedCluster {
         return cluster;
     }
 
-    /** From the other nodes. */
+    /** Partitions the node from the other nodes. */
     void isolate(int node) {
         cluster.isolate(node);
     }
@@ -79,7 +79,7 @@ final class ScriptedCluster {
         cluster.network.reconnect();
     }
 
-    /** Its disk is lost; a new incarnation joins. */
+    /** Wipes the node's disk; a new incarnation joins. */
     void replaceDisk(int id) {
         SimulatedNode node = cluster.nodes.get(id);
         node.wipe();
@@ -136,14 +136,14 @@ final class ScriptedCluster {
 
     // ---- publishers
 
-    /** Offers it to the stream until it is acked; completes with its sequence. */
+    /** Publishes to the stream, retrying until the message is acked; completes with its sequence. */
     CompletableFuture<Long> publish(StreamAssignment stream, String payload) {
         CompletableFuture<Long> acked = new CompletableFuture<>();
         offer(stream, stream.config().subjects().get(0).replace(">", "x"), payload, acked);
         return acked;
     }
 
-    /** The same on a subject; it is acked only where the stream takes it. */
+    /** Publishes on the given subject; the message is acked only if the stream accepts that subject. */
     CompletableFuture<Long> publish(StreamAssignment stream, String subject, String payload) {
         CompletableFuture<Long> acked = new CompletableFuture<>();
         offer(stream, subject, payload, acked);
@@ -173,7 +173,7 @@ final class ScriptedCluster {
         });
     }
 
-    /** What the node's replica has of it. */
+    /** Reads the node's replica of the stream. */
     StreamReader stored(int node, StreamAssignment stream) {
         return new StreamReader(
                 cluster.nodes.get(node).memory().open(stream.group().toString()), stream.number());

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what nodes send to those subjects that a test listens to. */
+/** Records the messages that nodes send to the subjects that a test listens on. */
 final class ScriptedOutbox implements Outbox {
     private final Timeline timeline;
     private final Set<String> listened = new HashSet<>();
@@ -17,9 +17,9 @@ final class ScriptedOutbox implements Outbox {
     private int answered;
 
     /**
-     * Something that left.
+     * A sent message.
      *
-     * @param reply the ack's subject; empty for statuses and confirmations
+     * @param reply the ack subject; empty for statuses and confirmations
      */
     record Sent(long atNanos, String to, String reply, String headers, String payload) {}
 
@@ -31,19 +31,19 @@ final class ScriptedOutbox implements Outbox {
         listened.add(subject);
     }
 
-    /** What has left so far, in order. */
+    /** Everything sent so far, in order. */
     List<Sent> sent() {
         return List.copyOf(sent);
     }
 
-    /** Messages alone. */
+    /** Only the deliveries, without statuses and confirmations. */
     List<Sent> delivered() {
         return sent.stream()
                 .filter(each -> each.reply.startsWith(DeliveredAs.PREFIX))
                 .toList();
     }
 
-    /** The reply subject of the last one that left, once. */
+    /** The reply subject of the latest flow control request since the previous call. */
     Optional<String> flowControlRequest() {
         String request = "";
         for (Sent each : sent.subList(answered, sent.size())) {

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A stream's group on three nodes, led by a test: no clients and no faults but those that it plays. */
+/** A stream's group on three nodes, driven by a test, which is the only source of requests and faults. */
 final class ScriptedStream {
     static final int WINDOW = 8;
 
@@ -65,18 +65,18 @@ final class ScriptedStream {
         tell(image);
     }
 
-    // ---- what the meta group wants
+    // ---- desired state
 
     private DesiredStream newest() {
         return new DesiredStream("stream-id", "ACC", config, SimulatedConfigs.EPOCH, consumers, 0, revision);
     }
 
-    /** What a node sees that boots now. */
+    /** The desired state that a node sees if it boots now. */
     DesiredStream wanted() {
         return image;
     }
 
-    /** From here on, nodes that boot see this image. */
+    /** Sets the desired state for nodes that boot from now on. */
     void wants(DesiredStream other) {
         image = other;
     }
@@ -95,7 +95,7 @@ final class ScriptedStream {
                 .isPresent();
     }
 
-    /** The running nodes get this image, some time. */
+    /** Delivers this desired state to the running nodes, after a delay. */
     void tell(DesiredStream newImage) {
         replicas.forEach(replica -> replica.learn(newImage));
     }
@@ -115,24 +115,24 @@ final class ScriptedStream {
         return cluster.nodes;
     }
 
-    /** Once there is one. */
+    /** Waits until there is a leader, and returns it. */
     SimulatedRaft<?, ?, ?> leader() {
         script.until("somebody leads", () -> cluster.leader(GROUP).isPresent());
         return cluster.leader(GROUP).orElseThrow();
     }
 
-    /** From the other nodes; whoever asks still reaches it. */
+    /** Partitions the node from the other nodes; clients still reach it. */
     void isolate(SimulatedNode node) {
         cluster.isolate(node.id);
     }
 
-    /** One that doesn't lead. */
+    /** A node that isn't the leader. */
     SimulatedNode follower() {
         SimulatedNode leader = leader().node();
         return cluster.nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
-    /** Where all of them have applied what the leader has. */
+    /** Waits until all replicas have applied as much as the leader. */
     void settle() {
         script.until("replicas agree", () -> {
             List<SimulatedRaft<?, ?, ?>> members = cluster.members(GROUP);
@@ -152,7 +152,7 @@ final class ScriptedStream {
 
     // ---- a gateway
 
-    /** Asks that node, whoever leads. */
+    /** Sends the request to this node, whether or not it leads. */
     CompletableFuture<StreamResponse> ask(SimulatedNode node, StreamRequest request) {
         CompletableFuture<StreamResponse> answer = new CompletableFuture<>();
         StreamRequest arriving = StreamCodec.decodeRequest(request.encode());
@@ -188,7 +188,7 @@ final class ScriptedStream {
                         StreamReplica.STREAM, new StreamCommand.Frame(proposer, number, WINDOW, openUntil, operation)));
     }
 
-    /** The reply of whoever leads. */
+    /** Submits to the current leader, and returns its reply. */
     StreamReply submit(ProposerId proposer, long number, FrameOperation operation) {
         return replied(send(leader().node(), proposer, number, operation));
     }
@@ -197,7 +197,7 @@ final class ScriptedStream {
         return ((StreamResponse.Replied) script.answer(asked)).reply();
     }
 
-    /** Publishes it and returns its sequence. */
+    /** Publishes the payload and returns its sequence. */
     long publish(String payload) {
         return firstSequence(submit(newProposer(), 1, message(payload)));
     }

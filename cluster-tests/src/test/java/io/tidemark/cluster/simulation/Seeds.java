@@ -10,7 +10,7 @@ final class Seeds {
 
     private Seeds() {}
 
-    /** The seeds that are red, the first of them with its shortest run. */
+    /** The failing seeds; the first is reported with its shrunk run. */
     static List<String> red(Simulation.Kind kind, long defaultCount) {
         long count = Long.getLong("simulation.seeds", defaultCount);
         List<Red> red = LongStream.range(FIRST, FIRST + count)

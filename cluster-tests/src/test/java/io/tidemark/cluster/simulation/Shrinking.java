@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A red seed's run with as few of its faults as still turn it red: faults are left out in ever smaller runs, until none can
- * go without the violation going, too.
+ * A failing seed's run, reduced to the faults needed for the failure. Faults are omitted in ever smaller chunks, until
+ * omitting any other makes the violation disappear.
  *
- * @param faults those that are left
+ * @param faults the remaining faults
  */
 record Shrinking(long seed, Defect defect, List<Fault> faults, RunResult result) {
     /** @param red the result with all faults */
@@ -25,7 +25,7 @@ record Shrinking(long seed, Defect defect, List<Fault> faults, RunResult result)
         return shortest;
     }
 
-    /** Leaves out what can go of each run of so many faults. */
+    /** Omits each chunk of {@code length} faults that the failure doesn't need. */
     private Shrinking without(Simulation.Kind kind, int length) {
         Shrinking shortest = this;
         int from = 0;
@@ -42,7 +42,7 @@ record Shrinking(long seed, Defect defect, List<Fault> faults, RunResult result)
         return shortest;
     }
 
-    /** How to run it again, what it violates, and what led to it. */
+    /** How to reproduce the run, the violation, and the events that led to it. */
     @Override
     public String toString() {
         String numbers =

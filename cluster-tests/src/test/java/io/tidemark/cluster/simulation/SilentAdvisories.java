@@ -2,7 +2,7 @@ package io.tidemark.cluster.simulation;
 
 import io.tidemark.stream.leader.context.AdvisorySink;
 
-/** Nobody listens to advisories here. */
+/** Discards all advisories. */
 final class SilentAdvisories implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {}

@@ -33,7 +33,7 @@ final class SimulatedCluster {
         return nodes.get(SimulatedNode.idOf(peer));
     }
 
-    /** The group's ready leader; the newest where several believe that they are. */
+    /** The group's ready leader; the newest one if several members believe that they lead. */
     Optional<SimulatedRaft<?, ?, ?>> leader(GroupId group) {
         SimulatedRaft<?, ?, ?> newest = null;
         for (SimulatedNode node : nodes) {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Streams and consumers of a run, small and diverse. */
+/** Small, varied stream and consumer configurations for simulations. */
 final class SimulatedConfigs {
     private static final List<Retention> RETENTIONS =
             List.of(Retention.LIMITS, Retention.LIMITS, Retention.LIMITS, Retention.WORK_QUEUE, Retention.INTEREST);
 
-    /** When simulated time begins. */
+    /** The start of simulated time. */
     static final long EPOCH = 1_700_000_000L * SECOND;
 
     private SimulatedConfigs() {}
@@ -39,7 +39,7 @@ final class SimulatedConfigs {
                         false));
     }
 
-    /** Keeps everything, under subjects of its own. */
+    /** A stream without limits, with its own subjects. */
     static StreamConfig stream(String name, int replicas) {
         return stream(
                 name,
@@ -53,7 +53,7 @@ final class SimulatedConfigs {
         return stream(name, List.of(name.toLowerCase(Locale.ROOT) + ".>"), replicas, retention, limits);
     }
 
-    /** Keeps everything, under these subjects. */
+    /** A stream without limits, with these subjects. */
     static StreamConfig stream(String name, int replicas, List<String> subjects) {
         StreamConfig plain = stream(name, replicas);
         return stream(name, subjects, replicas, plain.retention(), plain.limits());
@@ -78,7 +78,7 @@ final class SimulatedConfigs {
                 Map.of());
     }
 
-    /** A pull consumer of everything, with explicit acks. */
+    /** An unfiltered pull consumer with explicit acks. */
     static ConsumerConfig durable(String name) {
         return consumer(name, AckPolicy.EXPLICIT, List.of(), 2 * SECOND, 1000);
     }
@@ -107,13 +107,13 @@ final class SimulatedConfigs {
         };
     }
 
-    /** The same, removed when nobody uses it for so long. */
+    /** Like {@code durable}, with this inactivity threshold. */
     static ConsumerConfig inactiveAfter(String name, long nanos) {
         ConsumerConfig durable = durable(name);
         return copy(durable, durable.ackWaitNanos(), durable.maxDeliver(), durable.push(), nanos);
     }
 
-    /** A push consumer of explicit acks, for a story of one. */
+    /** A push consumer with explicit acks, for scripted scenarios. */
     static ConsumerConfig pushed(String name, String subject) {
         ConsumerConfig durable = durable(name);
         ConsumerConfig.Push push = new ConsumerConfig.Push(subject, "", SECOND / 2, true);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A client of one consumer: pulls, acks, asks for confirmations and asks again. */
+/** A client of one consumer: pulls, acks, requests ack confirmations and retries. */
 final class SimulatedConsumer {
     private static final int MAX_ASKED = 40;
 
@@ -44,7 +44,7 @@ final class SimulatedConsumer {
         }
     }
 
-    /** To the push subject, with breaks. */
+    /** Subscribes to the push subject, with interruptions. */
     private void listen() {
         String subject = config.push().deliverSubject();
         if (inboxes.remove(subject) == null || simulation.isCalm()) {
@@ -74,15 +74,16 @@ final class SimulatedConsumer {
         boolean isNoWait = timeline.chance(10);
         String inbox = "in." + address() + "." + ++pulls;
         inboxes.put(inbox, ++moments);
-        PullSpec spec = new PullSpec(1 + timeline.below(6), expiresNanos, isNoWait, 0, 0, StreamRequest.Claim.NONE, "");
+        PullSpec spec = new PullSpec(
+                1 + timeline.below(6), expiresNanos, isNoWait, 0, 0, StreamRequest.PriorityFields.NONE, "");
         link.ask(new StreamRequest.Pull(StreamReplica.STREAM, name(), inbox, spec), response -> {});
-        // Some clients go before their pull is answered, most after.
+        // Some clients leave before their pull is answered, most after.
         long staysNanos = timeline.chance(15) ? timeline.between(0, expiresNanos) : expiresNanos + SECOND / 2;
         timeline.after(staysNanos, () -> inboxes.remove(inbox));
         timeline.after(untilNextPull(), this::pull);
     }
 
-    /** Now and then one follows another, as where there is much to do. */
+    /** Occasionally pulls follow each other quickly, as under heavy load. */
     private long untilNextPull() {
         if (quickPulls > 0) {
             quickPulls--;
@@ -92,7 +93,7 @@ final class SimulatedConsumer {
         return timeline.between(20 * MILLISECOND, 500 * MILLISECOND);
     }
 
-    /** Something reached this client from a node. */
+    /** Handles a message from a node. */
     void receive(int node, String to, String subject, String reply, Bytes headers, Bytes payload) {
         if (to.startsWith("ack.")) {
             confirmed(Long.parseLong(to.substring(to.lastIndexOf('.') + 1)));

@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A node's members of groups, from its start to its crash. What it does takes a while, and may be cut short. */
+/** Hosts a node's group members, from its boot to its crash. Operations take time, and a crash may interrupt them. */
 final class SimulatedHost implements GroupHost {
     private static final long MAX_DELAY_NANOS = 20 * MILLISECOND;
 
@@ -37,7 +37,7 @@ final class SimulatedHost implements GroupHost {
         this.node = node;
     }
 
-    /** Null where it isn't running. */
+    /** Null if the group isn't running here. */
     @Nullable
     SimulatedRaft<?, ?, ?> member(GroupId group) {
         return running.get(group);
@@ -58,8 +58,8 @@ final class SimulatedHost implements GroupHost {
         return later(() -> startNow(spec));
     }
 
-    /** The same at once. */
-    @SuppressWarnings("unchecked") // A group's id says what it replicates.
+    /** Starts the member without a delay. */
+    @SuppressWarnings("unchecked") // A group's id determines its types.
     <C extends Command, R, E> SimulatedRaft<C, R, E> startNow(GroupSpec<C, R, E> spec) {
         GroupId id = spec.id();
         SimulatedRaft<?, ?, ?> present = running.get(id);
@@ -69,7 +69,7 @@ final class SimulatedHost implements GroupHost {
         damaged.remove(id);
         try {
             boolean isNew = !node.disks().holds(id);
-            Seed seed = node.defect().bringsBelongings() ? spec.seed() : null;
+            Seed seed = node.defect().seedsFromFormerGroup() ? spec.seed() : null;
             if (isNew && seed != null && !spec.initialMembers().isEmpty()) {
                 plant(id, seed);
             }

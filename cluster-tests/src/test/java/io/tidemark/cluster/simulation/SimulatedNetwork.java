@@ -1,6 +1,9 @@
 package io.tidemark.cluster.simulation;
 
-/** Links between nodes and clients, each of them with a number: they delay, reorder, lose and repeat. */
+/**
+ * The links between nodes and clients, which are addressed by number. Links delay, reorder, drop and duplicate
+ * messages.
+ */
 final class SimulatedNetwork {
     private final Timeline timeline;
     private final boolean[][] cut;
@@ -42,7 +45,7 @@ final class SimulatedNetwork {
         return cut[from][to];
     }
 
-    /** Random loss, repetition and delay from here on. */
+    /** Sets the rates of random loss, duplication and delay. */
     void disturb(int newLossPercent, int newRepeatPercent, int newSlowPercent) {
         lossPercent = newLossPercent;
         repeatPercent = newRepeatPercent;

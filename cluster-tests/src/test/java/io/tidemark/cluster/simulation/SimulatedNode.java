@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One node: its disk survives crashes, all else is built anew by {@link #boot}. */
+/** One simulated node. Its disk survives crashes; everything else is rebuilt by {@link #boot}. */
 final class SimulatedNode {
     final int id;
     final Timeline timeline;
@@ -29,7 +29,7 @@ final class SimulatedNode {
         timeline = cluster.timeline;
     }
 
-    /** Of a node whose disk was never lost. */
+    /** The peer id of a node whose disk was never lost. */
     static PeerId peer(int node) {
         return peer(node, 0);
     }
@@ -42,12 +42,12 @@ final class SimulatedNode {
         return peer.node().charAt(1) - '0';
     }
 
-    /** Of the present incarnation. */
+    /** The peer id of the current incarnation. */
     PeerId peer() {
         return peer(id, incarnation);
     }
 
-    /** What it runs from its next boot on. */
+    /** Sets the program to run from the next boot on. */
     void runs(Program newProgram) {
         program = newProgram;
     }
@@ -72,12 +72,12 @@ final class SimulatedNode {
         return disks;
     }
 
-    /** Only while it is up. */
+    /** Available only while the node is up. */
     SimulatedHost host() {
         return Objects.requireNonNull(host);
     }
 
-    /** Null where it isn't running here. */
+    /** Null if the group isn't running here. */
     @Nullable
     SimulatedRaft<?, ?, ?> member(GroupId group) {
         return host == null ? null : host.member(group);
@@ -104,7 +104,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Its disk is lost: what boots next has the name, and is another. */
+    /** Wipes the disk: the next boot is a new incarnation with the same name. */
     void wipe() {
         crash();
         trace("loses its disk");
@@ -114,19 +114,19 @@ final class SimulatedNode {
         disks = new RaftDisks();
     }
 
-    /** Everything here stands still; what arrives waits. */
+    /** Pauses everything on this node; incoming messages are queued. */
     void pause(long nanos) {
         trace("pauses for " + nanos / Timeline.MILLISECOND + " ms");
         pausedUntilNanos = timeline.nowNanos() + nanos;
     }
 
-    /** Nothing is synced here for so long. */
+    /** Blocks all syncs on this node for this long. */
     void hangDisk(long nanos) {
         trace("disk hangs for " + nanos / Timeline.MILLISECOND + " ms");
         diskHangsUntilNanos = timeline.nowNanos() + nanos;
     }
 
-    /** For how long nothing will be synced. */
+    /** How much longer syncs are blocked. */
     long diskHangsNanos() {
         return Math.max(0, diskHangsUntilNanos - timeline.nowNanos());
     }
@@ -140,12 +140,12 @@ final class SimulatedNode {
         return SimulatedConfigs.EPOCH + timeline.nowNanos() + clockOffsetNanos;
     }
 
-    /** Since the last pause ended. */
+    /** The time since the last pause was over. */
     long awakeNanos() {
         return timeline.nowNanos() - pausedUntilNanos;
     }
 
-    /** Runs it here, unless this node crashes before. */
+    /** Runs the task after the delay, unless this node crashes first. */
     void later(long delayNanos, Runnable task) {
         int boot = boots;
         timeline.after(delayNanos, () -> run(boot, task));
@@ -163,22 +163,22 @@ final class SimulatedNode {
         }
     }
 
-    /** Something came over the network. */
+    /** Handles a message from the network. */
     void receive(Runnable task) {
         run(boots, task);
     }
 
-    /** How often it has booted. */
+    /** How many times the node has booted. */
     int boots() {
         return boots;
     }
 
-    /** An answer came over the network; whoever asked is gone if that was before another boot. */
+    /** Handles a response from the network; drops it if the node has rebooted since the request. */
     void receiveAnswer(int askedInBoot, Runnable task) {
         run(askedInBoot, task);
     }
 
-    /** To the group's member of that very incarnation. */
+    /** Sends to the group's member on exactly that incarnation. */
     void send(PeerId to, GroupId group, Consumer<SimulatedRaft<?, ?, ?>> message) {
         SimulatedNode target = cluster.node(to);
         cluster.network.send(

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Somebody who creates, deletes and creates again, through the gateways of nodes, and says what was answered. */
+/** An operator that creates, deletes and recreates streams through the nodes' gateways, and reports the responses. */
 final class SimulatedOperator {
     private static final String ACCOUNT = "ACC";
     private static final List<String> NAMES = List.of("A", "B", "C");
@@ -58,8 +58,9 @@ final class SimulatedOperator {
             delete(meta, name).whenComplete((reply, failure) -> over(turn));
         } else if (isThere && timeline.chance(50)) {
             (timeline.chance(70) ? resize(meta, name) : relocate(meta, name))
-                    .thenCompose(reply ->
-                            timeline.chance(60) ? thinkAgain(meta, name) : CompletableFuture.completedFuture(reply))
+                    .thenCompose(reply -> timeline.chance(60)
+                            ? cancelOrRedirectMove(meta, name)
+                            : CompletableFuture.completedFuture(reply))
                     .whenComplete((reply, failure) -> over(turn));
         } else if (isThere) {
             putConsumer(meta, name).whenComplete((reply, failure) -> over(turn));
@@ -68,7 +69,7 @@ final class SimulatedOperator {
         }
     }
 
-    /** The next thing, where this one was answered or is given up. */
+    /** Starts the next operation, once this one was answered or abandoned. */
     private void over(int turn) {
         if (turn > done) {
             done = turn;
@@ -89,7 +90,7 @@ final class SimulatedOperator {
                 });
     }
 
-    /** As the API does before it answers. */
+    /** Describes the stream, as the API does before it responds. */
     private void describe(MetaReply.Put put, long untilNanos) {
         link.ask(new StreamRequest.DescribeStream(put.stream(), put.revision(), false, null, 0), response -> {
             if (response instanceof StreamResponse.StreamStatus) {
@@ -111,11 +112,11 @@ final class SimulatedOperator {
         String from =
                 meta.image().stream(ACCOUNT, name).orElseThrow().peers().get(0).node();
         timeline.trace("c" + link.address() + " moves " + name + " from " + from);
-        return meta.client().move(ACCOUNT, name, new Move.Wish(Move.Cause.RELOCATION, from));
+        return meta.client().move(ACCOUNT, name, new Move.MoveTarget(Move.Cause.RELOCATION, from));
     }
 
-    /** Cancels or diverts a move, at whatever step that is by then. */
-    private CompletableFuture<MetaReply> thinkAgain(MetaGroup meta, String name) {
+    /** Cancels or redirects a move, at whatever step it has reached. */
+    private CompletableFuture<MetaReply> cancelOrRedirectMove(MetaGroup meta, String name) {
         CompletableFuture<Boolean> cancels = new CompletableFuture<>();
         timeline.after(
                 timeline.between(0, timeline.chance(50) ? 50 * MILLISECOND : SECOND),

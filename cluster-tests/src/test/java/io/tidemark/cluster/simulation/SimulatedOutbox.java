@@ -4,7 +4,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.stream.port.Outbox;
 import org.jspecify.annotations.Nullable;
 
-/** A node's way to the clients: over the network, to the one whose inbox it is. */
+/** Sends a node's messages over the simulated network to the client that owns the inbox. */
 final class SimulatedOutbox implements Outbox {
     private final SimulatedNode node;
     private final StreamSimulation simulation;

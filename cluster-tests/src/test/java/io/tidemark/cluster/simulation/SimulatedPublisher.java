@@ -8,8 +8,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client that publishes, and the gateway's rules for its frames: numbered, a window, sent again until answered. */
+/**
+ * A publishing client together with the gateway's framing rules: frames are numbered, limited by a window, and resent
+ * until answered.
+ */
 final class SimulatedPublisher {
     private static final int WINDOW = 8;
     private static final int FRAMES = 60;
@@ -78,7 +81,7 @@ final class SimulatedPublisher {
         timeline.after(timeline.between(0, SECOND), this::publish);
     }
 
-    /** True where everything is answered, and the last messages, published after all faults, are acked. */
+    /** True if everything is answered, and the final messages, published after all faults, are acked. */
     boolean isDone() {
         return framesLeft == 0 && sent.isEmpty() && waiting.isEmpty() && isLastAcked;
     }
@@ -91,7 +94,7 @@ final class SimulatedPublisher {
         }
     }
 
-    // ---- what is published
+    // ---- messages
 
     private void publish() {
         if (framesLeft == 0) {
@@ -138,7 +141,7 @@ final class SimulatedPublisher {
         return message;
     }
 
-    /** Repeated later, whether or not it was acked. */
+    /** Keeps the message to publish it again later, whether or not it was acked. */
     private void remember(Message message) {
         toRepeat.addLast(message);
         if (toRepeat.size() > REMEMBERED_IDS) {
@@ -210,11 +213,11 @@ final class SimulatedPublisher {
         int exception = 0;
         for (int i = 0; i < frame.messages.size(); i++) {
             Message message = frame.messages.get(i);
-            Exceptional found = exception < appended.exceptions().size()
+            MessageOutcome found = exception < appended.exceptions().size()
                             && appended.exceptions().get(exception).index() == i
                     ? appended.exceptions().get(exception++)
                     : null;
-            if (found instanceof Exceptional.Duplicate duplicate) {
+            if (found instanceof MessageOutcome.Duplicate duplicate) {
                 simulation.invariants.publishAcked(message, duplicate.sequence(), true);
             } else if (found == null) {
                 timeline.trace("c" + link.address() + " published " + message.payload + " at " + sequence);
@@ -241,7 +244,7 @@ final class SimulatedPublisher {
         pump();
     }
 
-    /** What was sent has an unknown outcome: it is never sent under another proposer. */
+    /** Frames already sent have an unknown outcome, so they are never resent under another proposer. */
     private void giveUpSent() {
         for (SentFrame frame : sent) {
             frame.isAnswered = true;

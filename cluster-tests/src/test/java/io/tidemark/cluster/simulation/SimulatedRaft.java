@@ -51,12 +51,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a group, from its start to its stop or its node's crash: elections with terms, log replication, commit by
- * a majority of synced logs, truncation of uncommitted tails, installs, changes of one voter at a time. Small and correct;
- * what it does wrong on purpose comes from its node's {@link Defect}.
+ * A simulated Raft member, from its start until it stops or its node crashes: elections with terms, log replication,
+ * commit by a majority of synced logs, truncation of uncommitted tails, snapshot installs, and membership changes of
+ * one voter at a time. It is small and correct; deliberate misbehaviour comes from its node's {@link Defect}.
  */
 final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
-    /** Where a group's range says up to which entry it was applied. */
+    /** The key in a group's range that stores the applied index. */
     static final Bytes APPLIED = Bytes.utf8("applied");
 
     private static final long TICK_NANOS = 25 * MILLISECOND;
@@ -66,7 +66,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     private static final long STAGING_NANOS = 3 * SECOND;
     private static final int MAX_ENTRIES = 64;
 
-    /** After which a term that was asked for counts as unknown, and after which a round is looked at again. */
+    /** The timeout after which a requested term counts as unknown, so that its round is reevaluated. */
     private static final long TERM_BOUND_NANOS = SECOND;
 
     private static final long ROUND_PAUSE_NANOS = 20 * MILLISECOND;
@@ -79,7 +79,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
 
     private record Proposal<R>(Bytes bytes, CompletableFuture<R> reply) {}
 
-    /** An entry that was built and not appended yet: its header says in which term, and when. */
+    /** An entry that is built but not yet appended, with the term and time for its header. */
     private record Draft<R>(long term, long timeNanos, List<Proposal<R>> proposals) {
         void fail(UnavailableException failure) {
             proposals.forEach(proposal -> proposal.reply.completeExceptionally(failure));
@@ -87,9 +87,9 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     }
 
     /**
-     * A change of members that this leader makes.
+     * A membership change that this leader is making.
      *
-     * @param entering a voter that is filled before it counts; null where none comes
+     * @param entering a new voter, which catches up before it counts; null if none is added
      */
     private record MemberChange(
             List<Peer> members, @Nullable PeerId entering, CompletableFuture<@Nullable Void> done) {}
@@ -97,7 +97,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     /** What the leader knows of another member. */
     private static final class Follower {
         private long nextIndex;
-        /** What to send again where nothing is answered. */
+        /** The index from which to resend if there is no response. */
         private long unansweredFrom;
 
         private long matchIndex;
@@ -166,7 +166,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         later(timeline.between(SECOND / 5, SECOND), this::takeSnapshot);
     }
 
-    /** What was proposed here gets no other answer any more. */
+    /** Stops the member, and fails its pending proposals with an unknown outcome. */
     void stop() {
         isStopped = true;
         UnavailableException unknown = new UnavailableException(Reason.UNKNOWN_OUTCOME, "the member was stopped");
@@ -200,7 +200,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         machine.open(store);
     }
 
-    // ---- what the stream's services see
+    // ---- the interface for the stream's services
 
     @Override
     public GroupId id() {
@@ -241,8 +241,8 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         return CompletableFuture.completedFuture(view);
     }
 
-    /** Whom a leader asks whether it still leads. */
-    private final class Voters implements ReadIndex.Electorate {
+    /** The voters that a leader asks to confirm its leadership. */
+    private final class Voters implements ReadIndex.Quorum {
         @Override
         public PeerId self() {
             return self;
@@ -291,14 +291,14 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
 
     @Override
     public GroupStatus status() {
-        // Who is alive is told by the links alone.
+        // Liveness comes from the links alone, so every member is reported as alive here.
         List<GroupStatus.Member> members = disk.members().stream()
                 .map(peer -> new GroupStatus.Member(peer, true, false, lag(peer.id()), -1))
                 .toList();
         return new GroupStatus(leadership(), 0, commitIndex, appliedIndex, members);
     }
 
-    /** More than there are entries where the other one may have none. */
+    /** Exceeds the number of entries if the peer may have none. */
     private long lag(PeerId peer) {
         if (role != Role.LEADER || peer.equals(self)) {
             return 0;
@@ -309,7 +309,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
                 : Math.max(0, commitIndex - follower.matchIndex);
     }
 
-    /** On the leader: another member is to stand for election at once. */
+    /** On the leader: tells another member to start an election at once. */
     void handOver(PeerId target) {
         if (!leadership().isLeader() || follower(target).matchIndex < commitIndex) {
             throw refusal();
@@ -318,7 +318,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         send(target, SimulatedRaft::elect);
     }
 
-    /** Empty where this member doesn't lead, and while a change is under way. */
+    /** Empty if this member doesn't lead, and while a membership change is in progress. */
     Optional<List<Peer>> committedMembers() {
         boolean committed =
                 disk.membersAt(Math.max(disk.baseIndex, commitIndex)).equals(disk.members());
@@ -326,10 +326,10 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     }
 
     /**
-     * On the leader, where no other change is under way: one step towards what is wanted. A voter that comes is filled
-     * first, and counts from the entry that names it.
+     * On the leader, if no other change is in progress: takes one step towards the desired members. A new voter catches
+     * up first, and counts from the entry that adds it.
      *
-     * @return when the new members have committed; fails where the one that comes can't be filled
+     * @return completes when the new membership has committed; fails if the new voter can't catch up
      */
     CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> wanted) {
         if (!leadership().isLeader()) {
@@ -416,7 +416,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         return appliedIndex;
     }
 
-    /** While its content is about to be replaced. */
+    /** Whether a snapshot is about to replace this member's content. */
     boolean isInstalling() {
         return isInstalling;
     }
@@ -425,7 +425,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         return leadership().isLeader();
     }
 
-    /** How long the listener has known that this member doesn't lead; 0 where it was told to lead. */
+    /** How long the listener has known that this member doesn't lead; 0 if the listener was last told that it leads. */
     long followingNanos() {
         return told.isLeader() ? 0 : timeline.nowNanos() - toldAtNanos;
     }
@@ -455,7 +455,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         });
     }
 
-    /** The one that has waited longest; perhaps in a later term than it was built in. */
+    /** Appends the oldest draft, possibly in a later term than it was built in. */
     private void appendDraft() {
         Draft<R> draft = drafts.removeFirst();
         if (role != Role.LEADER) {
@@ -512,7 +512,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         });
     }
 
-    /** Counts voters; this member is always one of those that do. */
+    /** Whether the predicate holds for a majority of voters. This member always counts as satisfying it. */
     private boolean isMajority(Predicate<PeerId> does) {
         int voters = 0;
         int doing = 0;
@@ -555,7 +555,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         }
     }
 
-    /** A vote has to be durable before anybody hears of it. */
+    /** A vote must be durable before it is sent. */
     private boolean canVote() {
         return !node.defect().syncsVotes() || node.diskHangsNanos() == 0;
     }
@@ -620,7 +620,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         reviewLater();
     }
 
-    /** What was appended here and isn't applied, in the log's order. */
+    /** The entries that this member appended and hasn't applied yet, in log order. */
     private List<Draft<R>> takeOwn() {
         List<Draft<R>> unanswered = new ArrayList<>();
         for (long index = disk.baseIndex + 1; index <= disk.lastIndex(); index++) {
@@ -636,7 +636,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         later(timeline.between(0, MILLISECOND), this::review);
     }
 
-    /** Tells the listener what has become of the leadership. */
+    /** Notifies the listener of leadership changes. */
     private void review() {
         Leadership now = leadership();
         boolean isKnown = now.isLeader() == told.isLeader()
@@ -688,7 +688,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
     private void replicate(PeerId peer) {
         Follower follower = follower(peer);
         long from = follower.nextIndex;
-        // As the host does: the log alone isn't all where the group began with something.
+        // As in the real host, a new member gets a snapshot: the log is incomplete if the group started with content.
         boolean isEmpty = change != null && peer.equals(change.entering) && follower.matchIndex == 0;
         if (from <= disk.baseIndex || isEmpty) {
             offerInstall(peer, follower);
@@ -768,7 +768,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
         }
     }
 
-    /** {@code index}: what the follower holds as the leader does; where it refused, where to go on. */
+    /** {@code index} is the follower's match index or, after a rejection, the index from which to continue. */
     private void onAppended(PeerId from, long term, boolean isTaken, long index) {
         if (term > disk.term) {
             stepDown(term);

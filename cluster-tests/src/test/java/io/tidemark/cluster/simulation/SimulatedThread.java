@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An executor of one thread, on the timeline: tasks run one after another, in the order in which they are due. None is taken
- * back, and none ever runs on a thread of its own, where real time would decide.
+ * A single-threaded executor on the timeline: tasks run one after another, in the order in which they are due. Tasks
+ * are never cancelled, and never run on a real thread, on which real time would determine the order.
  */
 final class SimulatedThread extends ScheduledThreadPoolExecutor {
     private final SimulatedNode node;
@@ -21,13 +21,13 @@ final class SimulatedThread extends ScheduledThreadPoolExecutor {
         this.node = node;
     }
 
-    /** What is to be run at once comes this way, too. */
+    /** Tasks for immediate execution also arrive here. */
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
         return schedule(Executors.callable(task), delay, unit);
     }
 
-    /** So does a lambda whose last call happens to have a result. */
+    /** A lambda whose last call happens to return a value arrives here. */
     @Override
     public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
         Scheduled<V> scheduled = new Scheduled<>();

@@ -2,19 +2,19 @@ package io.tidemark.cluster.simulation;
 
 import java.util.List;
 
-/** A run that was built and not begun. */
+/** A simulation run that is built but not yet started. */
 interface Simulation {
     RunResult run();
 
-    /** Makes runs of one kind. */
+    /** Builds runs of one kind. */
     interface Kind {
-        /** What it simulates, in a word. */
+        /** A one-word name for what is simulated. */
         String name();
 
-        /** What happens in the run of that seed. */
+        /** The faults in the run of this seed. */
         List<Fault> faults(long seed);
 
-        /** That run, with only some of its faults. */
+        /** Builds the seed's run with only the given faults. */
         Simulation build(long seed, Defect defect, List<Fault> faults);
 
         default RunResult run(long seed, Defect defect) {

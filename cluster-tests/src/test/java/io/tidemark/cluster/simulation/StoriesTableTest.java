@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page's table of stories names tests that exist, and every one of those that are told here. */
+/**
+ * Checks that the table of scenarios ("stories") in docs/simulation.md names only existing tests, and lists every
+ * scenario test in this package.
+ */
 final class StoriesTableTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern REFERENCE = Pattern.compile("`(\\w+)\\.(\\w+)`");
@@ -42,7 +45,7 @@ final class StoriesTableTest {
     }
 
     @Test
-    void everyStoryThatIsToldHereIsNamed() throws IOException {
+    void everyStoryTestIsListedInTheTable() throws IOException {
         List<String> told = TOLD_HERE.stream()
                 .flatMap(stories -> Arrays.stream(stories.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(Test.class))

@@ -3,7 +3,7 @@ package io.tidemark.cluster.simulation;
 import io.tidemark.stream.StreamGroups;
 import org.jspecify.annotations.Nullable;
 
-/** Where clients find streams. */
+/** A node to which clients can send stream requests. */
 interface StreamHost {
     SimulatedNode node();
 

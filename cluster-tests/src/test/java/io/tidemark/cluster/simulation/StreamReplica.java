@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one stream's group on a node, without a meta group: what is wanted is told. */
+/** Runs one stream's group on a node without a meta group; the test supplies the desired state. */
 final class StreamReplica implements Program, StreamHost {
     static final GroupId GROUP = GroupId.parse("00000000-0000-0001-0000-000000000002");
     static final int STREAM = 7;
@@ -35,7 +35,7 @@ final class StreamReplica implements Program, StreamHost {
     private final Supplier<DesiredStream> wanted;
     private @Nullable StreamGroups groups;
 
-    /** @param wanted what the meta group wants, as of a boot */
+    /** @param wanted supplies the desired state at boot */
     StreamReplica(SimulatedNode node, Outbox outbox, InactiveConsumers inactive, Supplier<DesiredStream> wanted) {
         this.node = node;
         this.outbox = outbox;
@@ -43,7 +43,7 @@ final class StreamReplica implements Program, StreamHost {
         this.wanted = wanted;
     }
 
-    /** Where every node has a replica. */
+    /** The initial members: one replica on every node. */
     static List<Peer> initialMembers() {
         return IntStream.range(0, SimulatedCluster.NODES)
                 .mapToObj(id -> new Peer(SimulatedNode.peer(id), "n" + id + ":7222", Peer.Kind.VOTER))
@@ -73,7 +73,7 @@ final class StreamReplica implements Program, StreamHost {
         node.defect().wantedAtBoot(wanted.get()).forEach(this::learn);
     }
 
-    /** What streams' services run on, on this node. */
+    /** The runtime for the streams' services on this node. */
     static GroupRuntime runtime(
             SimulatedNode node,
             Outbox outbox,
@@ -102,7 +102,7 @@ final class StreamReplica implements Program, StreamHost {
         groups = null;
     }
 
-    /** The meta group's wish arrives, some time. */
+    /** Delivers a new desired state, after a delay. */
     void learn(DesiredStream newWanted) {
         node.later(node.timeline.between(0, Timeline.SECOND), () -> {
             if (groups != null) {

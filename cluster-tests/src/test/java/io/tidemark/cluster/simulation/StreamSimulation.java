@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A run: everything in it comes from its seed. Faults for a while, then calm, then everything must come to its end. */
+/**
+ * A simulation of one stream, fully determined by its seed. Faults are injected for a while; after they stop, all
+ * outstanding work must complete.
+ */
 final class StreamSimulation implements Simulation {
     static final Kind KIND = new Kind() {
         @Override
@@ -49,7 +52,7 @@ final class StreamSimulation implements Simulation {
     private long revision;
     private boolean isOver;
 
-    /** @param planned what happens to it */
+    /** @param planned the faults to inject */
     StreamSimulation(long seed, Defect defect, List<Fault> planned) {
         timeline = new Timeline(seed);
         config = SimulatedConfigs.stream(timeline);
@@ -90,7 +93,7 @@ final class StreamSimulation implements Simulation {
         return RunLoop.run(timeline, invariants.violations(), () -> isOver, invariants::summary);
     }
 
-    /** Also at once when it goes on after a pause: what was asked meanwhile has waited. */
+    /** Reads periodically, and so also right after a pause, because reads that came due meanwhile were queued. */
     private void readAgainAndAgain(SimulatedNode node) {
         timeline.after(timeline.between(0, READ_NANOS), () -> {
             node.receive(() -> {
@@ -105,7 +108,7 @@ final class StreamSimulation implements Simulation {
         });
     }
 
-    // ---- what the meta group wants
+    // ---- desired state
 
     private void want(ConsumerConfig consumer) {
         revision++;
@@ -131,7 +134,7 @@ final class StreamSimulation implements Simulation {
         return SimulatedConfigs.EPOCH + timeline.nowNanos();
     }
 
-    /** Faults have ended: clients do what they should. */
+    /** Whether faults have stopped, after which clients behave correctly. */
     boolean isCalm() {
         return faults.isCalm();
     }
@@ -144,7 +147,7 @@ final class StreamSimulation implements Simulation {
         return cluster.leader(StreamReplica.GROUP);
     }
 
-    // ---- the end
+    // ---- final checks
 
     private void checkEnd() {
         if (isServed()) {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code -Dsimulation.seeds=N} runs the seeds 1 to N, {@code -Dsimulation.first=M} those from M on. */
+/** {@code -Dsimulation.seeds=N} runs the seeds 1 to N; {@code -Dsimulation.first=M} starts at seed M. */
 final class StreamSimulationTest {
     private static final Simulation.Kind KIND = StreamSimulation.KIND;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/** Simulated time: what happens when, one thing at a time, and the trace of it. */
+/** Simulated time: runs scheduled events one at a time, and records a trace of them. */
 final class Timeline {
     static final long MICROSECOND = 1_000L;
     static final long MILLISECOND = 1_000_000L;
@@ -38,7 +38,7 @@ final class Timeline {
         events.add(new Event(nowNanos + Math.max(0, delayNanos), order++, task));
     }
 
-    /** Does what comes next; false where nothing does. */
+    /** Runs the next event; returns false if there is none. */
     boolean step() {
         Event event = events.poll();
         if (event == null) {
@@ -49,7 +49,7 @@ final class Timeline {
         return true;
     }
 
-    /** From {@code low} to below {@code high}. */
+    /** A random value from {@code low} (inclusive) to {@code high} (exclusive). */
     long between(long low, long high) {
         return random.nextLong(low, high);
     }
@@ -73,7 +73,7 @@ final class Timeline {
         }
     }
 
-    /** The same for the same run. */
+    /** Equal for identical runs. */
     long traceHash() {
         return hash;
     }

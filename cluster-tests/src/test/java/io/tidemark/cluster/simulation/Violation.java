@@ -1,6 +1,6 @@
 package io.tidemark.cluster.simulation;
 
-/** An invariant that doesn't hold, by its name. */
+/** A violated invariant: its name and the details. */
 record Violation(String invariant, String what) {
     @Override
     public String toString() {

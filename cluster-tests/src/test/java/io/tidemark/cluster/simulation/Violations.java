@@ -2,7 +2,7 @@ package io.tidemark.cluster.simulation;
 
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the first thing that doesn't hold. */
+/** Remembers the first violation of a run. */
 final class Violations {
     private @Nullable Violation first;
 
@@ -12,7 +12,7 @@ final class Violations {
         }
     }
 
-    /** Null while everything holds. */
+    /** Null while all invariants hold. */
     @Nullable
     Violation first() {
         return first;

@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** The package-private parts of {@link RatisHost} that tests of whole clusters need. */
+/** Exposes the package-private parts of {@link RatisHost} that tests of whole clusters need. */
 public final class HostAccess {
     private HostAccess() {}
 
-    /** What a test puts before the real disk. */
+    /** Faults that a test injects in front of the real disk. */
     public interface DiskFaults {
         /** May block or throw. */
         void beforeSync(Path path) throws IOException;

@@ -14,7 +14,7 @@ import io.tidemark.gateway.access.jwt.CalloutAuthenticator;
 import io.tidemark.gateway.access.jwt.CalloutService;
 import io.tidemark.gateway.access.jwt.JwtAccounts;
 import io.tidemark.gateway.access.jwt.JwtAuthenticator;
-import io.tidemark.gateway.access.jwt.JwtAuthenticator.Admittance;
+import io.tidemark.gateway.access.jwt.JwtAuthenticator.OperatorSettings;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.config.NodeConfig.Operators;
 import io.tidemark.node.config.syntax.ConfigException;
@@ -31,17 +31,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which users may connect: those of the configuration, or those that an operator's accounts have signed. */
+/**
+ * Builds the authenticators that decide which users may connect: configured users or, in operator mode, users with a
+ * JWT signed by one of the operator's accounts.
+ */
 public final class AccessControl {
     private final PasswordChecks passwords = new PasswordChecks();
     private final @Nullable AccountResolver resolver;
     private final CalloutService service;
     private @Nullable Rules rules;
-    private @Nullable Authenticator authenticate;
+    private @Nullable Authenticator authenticator;
     private volatile AccountRequests requests = (account, subject, headers, payload, timeout) ->
             CompletableFuture.failedFuture(new IllegalStateException("the node hasn't started"));
 
-    /** Throws {@link ConfigException} where an operator's JWT, or the directory for the accounts', can't be used. */
+    /** Throws {@link ConfigException} if an operator JWT or the resolver directory can't be used. */
     public AccessControl(NodeConfig config, NodeFacts facts) {
         service = service(config, facts);
         Operators operators = config.operators();
@@ -72,12 +75,12 @@ public final class AccessControl {
         return TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
     }
 
-    /** Empty without an operator. */
+    /** Empty unless in operator mode. */
     public Optional<JwtAccounts> signedAccounts() {
         return Optional.ofNullable(resolver).map(AccountResolver::accounts);
     }
 
-    /** What an authenticator is made of. */
+    /** The settings from which an authenticator is built. */
     private record Rules(
             NodeConfig.Authorization authorization,
             @Nullable Operators operators,
@@ -98,13 +101,16 @@ public final class AccessControl {
         }
     }
 
-    /** The same one for as long as the same rules hold: whoever came in by it needn't be judged again. */
+    /**
+     * Returns the same instance while the settings are unchanged, so that connected clients needn't be authenticated
+     * again.
+     */
     synchronized Authenticator authenticator(NodeConfig config) {
         Rules wanted = Rules.of(config);
-        Authenticator present = authenticate;
+        Authenticator present = authenticator;
         if (present == null || !wanted.equals(rules)) {
             present = newAuthenticator(config);
-            authenticate = present;
+            authenticator = present;
             rules = wanted;
         }
         return present;
@@ -116,7 +122,7 @@ public final class AccessControl {
         if (resolver != null && operators != null) {
             return new JwtAuthenticator(
                     resolver.accounts(),
-                    new Admittance(
+                    new OperatorSettings(
                             authorization.systemAccount(),
                             operators.pinnedAccounts(),
                             operators.sentinel(),
@@ -127,7 +133,7 @@ public final class AccessControl {
         AuthConfig users = GatewaySettings.authorization(authorization, GatewaySettings.mappingCertificates(config));
         Map<ConnectionType, Authenticator> own = new EnumMap<>(ConnectionType.class);
         NodeConfig.WebSocket webSocket = config.webSocket();
-        if (webSocket != null && webSocket.users().areOthers()) {
+        if (webSocket != null && webSocket.users().overridesDefaults()) {
             own.put(
                     ConnectionType.WEBSOCKET,
                     configured(GatewaySettings.only(webSocket.users(), users), authorization));
@@ -141,18 +147,18 @@ public final class AccessControl {
                 && !leafNodes.account().isEmpty()
                 && users.isOpen()
                 && authorization.callout() == null) {
-            // An account alone opens nothing: if clients need credentials, leaf nodes log in as they do.
+            // Setting only an account doesn't disable authentication: if clients need credentials, so do leaf nodes.
             own.put(ConnectionType.LEAFNODE, new ConfigAuthenticator(users, passwords, leafNodes.account()));
         }
         Authenticator others = configured(users, authorization);
         return own.isEmpty() ? others : new PerListenerAuthenticator(others, own);
     }
 
-    /** Who may read the monitoring pages. */
+    /** The authenticator for the monitoring endpoints. */
     public Authenticator monitoring(NodeConfig config) {
         NodeConfig.ListenerUsers users = config.monitorUsers();
         return new ConfigAuthenticator(
-                users.areOthers() ? GatewaySettings.only(users, AuthConfig.OPEN) : AuthConfig.OPEN, passwords);
+                users.overridesDefaults() ? GatewaySettings.only(users, AuthConfig.OPEN) : AuthConfig.OPEN, passwords);
     }
 
     private Authenticator configured(AuthConfig config, NodeConfig.Authorization authorization) {
@@ -161,7 +167,10 @@ public final class AccessControl {
         return callout == null ? users : new CalloutAuthenticator(users, callout, service, authorization.timeout());
     }
 
-    /** Joins the accounts that share subjects, and lets the system account keep the directory of accounts' JWTs, where there is one. */
+    /**
+     * Installs the imports between accounts and, in operator mode, serves the resolver's requests in the system
+     * account.
+     */
     public void serve(NodeConfig config, NodeFacts facts, Gateway gateway) {
         requests = new InboxRequests(gateway.router());
         if (resolver == null) {
@@ -177,7 +186,7 @@ public final class AccessControl {
         }
     }
 
-    /** From here on accounts are as this configuration describes them. */
+    /** Applies the accounts of a reloaded configuration. */
     public void reload(NodeConfig config, Gateway gateway) {
         Operators operators = config.operators();
         if (resolver != null && operators != null) {

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds accounts' JWTs in operator mode, where {@code resolver} and {@code resolver_preload} say. Any thread. */
+/**
+ * Looks up account JWTs in operator mode, as configured by {@code resolver} and {@code resolver_preload}. Any thread.
+ */
 final class AccountResolver {
     private static final Logger LOG = LoggerFactory.getLogger(AccountResolver.class);
     private static final Duration LOOK_UP_WITHIN = Duration.ofMillis(1500);
@@ -46,7 +48,7 @@ final class AccountResolver {
     private volatile Map<String, String> preloaded;
     private volatile @Nullable JwtRequests keeper;
 
-    /** Throws {@link ConfigException} where an operator's JWT, or the directory, can't be used. */
+    /** Throws {@link ConfigException} if an operator JWT or the resolver directory can't be used. */
     AccountResolver(Operators operators, String systemAccount, AccountRequests requests) {
         this.systemAccount = systemAccount;
         this.requests = requests;
@@ -85,9 +87,12 @@ final class AccountResolver {
         return accounts;
     }
 
-    /** Joins the accounts that share subjects, and lets the system account keep the directory. {@code server} names this node. */
+    /**
+     * Installs the imports between accounts and serves the resolver's requests in the system account. {@code server}
+     * writes this node's identity into responses.
+     */
     void serve(Gateway gateway, Consumer<Json> server) {
-        accounts.onSharing(gateway.router()::imports);
+        accounts.onImportsChanged(gateway.router()::imports);
         gateway.router().whenAccountUsed(accounts::need);
         if (directory == null) {
             gateway.serve(systemAccount, new JwtUpdates(pushed, accounts, server, gateway::accountChanged));
@@ -104,7 +109,10 @@ final class AccountResolver {
         }
     }
 
-    /** From here on the configuration has these tokens. An HTTP server is asked again; {@code changed} hears what it has changed. */
+    /**
+     * Replaces the preloaded JWTs. A URL resolver is queried again, and {@code changed} is called with each account
+     * that has changed there.
+     */
     void reload(Map<String, String> tokens, Consumer<String> changed) {
         Map<String, String> before = preloaded;
         preloaded = tokens;
@@ -130,7 +138,7 @@ final class AccountResolver {
         }
     }
 
-    /** Fails where no node answers: one that has the token may be down. */
+    /** Fails if no node answers, because a node that has the JWT may be down. */
     private CompletableFuture<Optional<String>> fetch(String account) {
         return requests.ask(systemAccount, JwtRequests.lookUpSubject(account), Bytes.EMPTY, Bytes.EMPTY, LOOK_UP_WITHIN)
                 .thenApplyAsync(token -> {

@@ -30,15 +30,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The gateway's share of what the node was told. */
+/** Derives the client gateway's settings from the node's configuration. */
 public final class GatewaySettings {
     private GatewaySettings() {}
 
-    /** Throws {@link TlsException} where a certificate can't be used. */
+    /** Throws {@link TlsException} if a certificate can't be used. */
     public static GatewayConfig of(NodeConfig config, NodeFacts facts, AccessControl access) {
         NodeConfig.Cluster cluster = config.cluster();
         return new GatewayConfig(
-                entrances(config),
+                listenerSpecs(config),
                 GatewayConfig.DEFAULT_EVENT_LOOPS,
                 new ServerInfo.Identity(
                         facts.serverId(),
@@ -53,16 +53,16 @@ public final class GatewaySettings {
                 sessions(config, access));
     }
 
-    /** What sessions are told, also later. */
+    /** The settings of client sessions, at startup and on reload. */
     public static SessionSettings sessions(NodeConfig config, AccessControl access) {
         return new SessionSettings(limits(config), access.authenticator(config));
     }
 
-    /** Where clients come in: the plain door first. Reads the certificates; throws {@link TlsException}. */
-    public static List<ListenerSpec> entrances(NodeConfig config) {
+    /** The listeners, with the standard client listener first. Reads the certificates; throws {@link TlsException}. */
+    public static List<ListenerSpec> listenerSpecs(NodeConfig config) {
         NodeConfig.Encryption encryption = config.encryption();
-        List<ListenerSpec> entrances = new ArrayList<>();
-        entrances.add(new ListenerSpec(
+        List<ListenerSpec> listenerSpecs = new ArrayList<>();
+        listenerSpecs.add(new ListenerSpec(
                 new ListenerConfig(
                         config.client().host(),
                         config.client().port(),
@@ -73,19 +73,19 @@ public final class GatewaySettings {
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket != null) {
             NodeConfig.Listen listen = webSocket.listen();
-            entrances.add(new ListenerSpec(
+            listenerSpecs.add(new ListenerSpec(
                     new ListenerConfig(listen.host(), listen.port(), tls(webSocket.tls()), false, webSocket.settings()),
                     webSocket.advertise()));
         }
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
         NodeConfig.Listen leafs = leafNodes == null ? null : leafNodes.listen();
         if (leafNodes != null && leafs != null) {
-            entrances.add(new ListenerSpec(
+            listenerSpecs.add(new ListenerSpec(
                     new ListenerConfig(leafs.host(), leafs.port(), tls(leafNodes.tls()), false, null, true),
                     leafNodes.advertise()));
         }
-        entrances.forEach(listener -> checkPort(listener.advertise()));
-        return entrances;
+        listenerSpecs.forEach(listener -> checkPort(listener.advertise()));
+        return listenerSpecs;
     }
 
     private static void checkPort(String advertise) {
@@ -114,7 +114,7 @@ public final class GatewaySettings {
                         config.authorization().timeout()));
     }
 
-    /** The listeners that take the clients' users from certificates. */
+    /** The connection types whose listeners map client certificates to users. */
     static Set<ConnectionType> mappingCertificates(NodeConfig config) {
         Map<ConnectionType, Optional<TlsSettings>> listeners = Map.of(
                 ConnectionType.STANDARD, Optional.ofNullable(config.encryption().tls()),
@@ -161,7 +161,7 @@ public final class GatewaySettings {
         return new AuthConfig(logins, Map.of(), "", "", others.systemAccount(), false, others.accounts());
     }
 
-    /** The same, where a door has its own user, token or user without credentials. */
+    /** The authentication settings for a listener that has its own user, token or {@code no_auth_user}. */
     static AuthConfig only(NodeConfig.ListenerUsers users, AuthConfig others) {
         if (users.user().isEmpty() && users.token().isEmpty()) {
             return others.withNoAuthUser(users.noAuthUser());
@@ -185,7 +185,7 @@ public final class GatewaySettings {
         return accounts;
     }
 
-    /** The connection types that the user may use and that exist here; all of them where none is named. */
+    /** The supported connection types that the user may use; all of them if the user lists none. */
     private static Set<ConnectionType> connections(NodeConfig.User user) {
         Set<ConnectionType> types = EnumSet.allOf(ConnectionType.class);
         if (!user.connections().isEmpty()) {

@@ -35,9 +35,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What stands behind the gateway: the links to other nodes and the store, as far as the configuration asks for them. */
+/**
+ * The part of a node that the client gateway forwards to: the routes to other nodes and the store, each only if
+ * configured.
+ */
 public final class Backend implements AutoCloseable {
-    /** Nodes send each other entries and rows as they store them: what a build knows is its format. */
+    /** Nodes exchange entries and rows in their stored form, so a build's feature level is its storage format. */
     static final int FEATURE_LEVEL = StoreFormat.CURRENT;
 
     private static final Logger LOG = LoggerFactory.getLogger(Backend.class);
@@ -69,7 +72,7 @@ public final class Backend implements AutoCloseable {
         identity = config.jetStream().enabled()
                 ? identify(config.jetStream().storeDirectory(), facts.serverName(), random)
                 : null;
-        // Without a store a node is another one at every start.
+        // Without a store, a node gets a new identity at every start.
         self = identity == null ? NodeIdentity.draw(facts.serverName(), random) : identity.peer();
         NodeConfig.Cluster cluster = config.cluster();
         routes = cluster == null
@@ -113,7 +116,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Null where nodes speak in the clear. Throws {@link StartException}. */
+    /** Null if traffic between nodes is unencrypted. Throws {@link StartException}. */
     static @Nullable SSLContext tls(NodeConfig.Cluster cluster) {
         try {
             return cluster.tls() == null ? null : Tls.betweenNodes(cluster.tls());
@@ -122,7 +125,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Opens the store, links to the other nodes and enters the cluster. Throws {@link StartException}. */
+    /** Opens the store, connects to the other nodes and joins the cluster. Throws {@link StartException}. */
     public void start() {
         gossipExchange().ifPresent(GossipExchange::start);
         Routes links = routes;
@@ -133,7 +136,7 @@ public final class Backend implements AutoCloseable {
         addresses = found;
         if (identity != null) {
             StoreStack stack =
-                    StoreStack.open(new StoreStack.Surroundings(config, facts, gateway, identity, found, links), hosts);
+                    StoreStack.open(new StoreStack.Dependencies(config, facts, gateway, identity, found, links), hosts);
             store = stack;
             gateway.streamsThrough(IngestLimits.around(
                     stack.client(),
@@ -151,17 +154,20 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** What is still to come of the other nodes that can be reached; empty where nothing is. */
+    /** Describes what this node still awaits from the reachable nodes; empty if nothing. */
     public String missingNeighbours() {
         return routes == null ? "" : routes.waitsFor();
     }
 
-    /** What the store still lacks to serve what exists; empty where nothing, or only other nodes' coming back can help. */
+    /**
+     * Describes what the store still needs to serve the existing streams; empty if nothing, or if only the return of
+     * other nodes can help.
+     */
     public String missingStreams() {
         return store().map(StoreStack::missing).orElse("");
     }
 
-    /** Clients are let in at these ports, 0 for none: the other nodes may tell theirs. */
+    /** Records the ports that now accept clients (0 for none), so that other nodes can advertise them. */
     public void opened(int plain, int webSocket) {
         clientPort = plain;
         webSocketPort = webSocket;
@@ -177,7 +183,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** From here on there are these accounts, routes and advertised addresses. */
+    /** Applies the accounts, routes and advertised addresses of a reloaded configuration. */
     public void reload(NodeConfig next) {
         config = next;
         advertise();
@@ -188,19 +194,19 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** The way to streams. */
+    /** The client that sends requests to streams. */
     public StreamClient streamClient() {
         StoreStack stack = store;
         return stack == null ? new NoStreams() : stack.client();
     }
 
-    /** host:port of the route listener; empty where there is none. */
+    /** host:port of the route listener; empty if there is none. */
     public String routeListener() {
         NodeConfig.Cluster cluster = config.cluster();
         return cluster == null ? "" : cluster.listen().host() + ":" + routePort;
     }
 
-    /** Empty where JetStream is off, and before it is open. */
+    /** Empty if JetStream is disabled or the store isn't open yet. */
     public Optional<StoreStack> store() {
         return Optional.ofNullable(store);
     }
@@ -225,13 +231,13 @@ public final class Backend implements AutoCloseable {
         return store().map(StoreStack::host);
     }
 
-    /** This node's member of the stream's group; empty where it isn't here, or has failed. */
+    /** This node's member of the stream's Raft group; empty if it isn't hosted here or has failed. */
     public Optional<Group<?, ?>> running(StreamAssignment stream) {
         return host().flatMap(found -> found.find(stream.group()))
                 .filter(group -> group.leadership().role() != Leadership.Role.DOWN);
     }
 
-    /** True once clients are let in. */
+    /** True once the node accepts clients. */
     public boolean isOpen() {
         return open;
     }
@@ -251,7 +257,7 @@ public final class Backend implements AutoCloseable {
         return cluster != null && cluster.advertiseClients();
     }
 
-    /** Ends this node's services gently, while its clients can still hear of it. */
+    /** Stops this node's services gracefully, while its clients can still be notified. */
     public void leave() {
         gossipExchange().ifPresent(GossipExchange::leave);
         store().ifPresent(StoreStack::leave);
@@ -305,7 +311,7 @@ public final class Backend implements AutoCloseable {
     private List<String> urls(String own, List<String> others, List<String> told) {
         List<String> urls = new ArrayList<>(others);
         boolean letsIn = !own.isEmpty() && !gateway.sessions().info().cluster().lameDuck();
-        // Clients take an empty list for "no change": the last node names itself.
+        // Clients treat an empty list as "no change", so the last remaining node lists itself.
         if (letsIn && tellsOfOthers() && (!others.isEmpty() || !told.isEmpty())) {
             urls.add(0, own);
         }

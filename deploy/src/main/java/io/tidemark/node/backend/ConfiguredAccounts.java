@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The accounts that the configuration names, with what they may store. Any thread. */
+/** The configured accounts and their JetStream limits. Any thread. */
 public final class ConfiguredAccounts implements JetStreamAccounts {
     private final ServerLimits server;
     private final Function<String, Optional<Account>> signed;
     private volatile NodeConfig.Authorization authorization;
     private volatile Map<String, AccountLimits> limits;
 
-    /** {@code signed} knows the accounts that aren't configured here. */
+    /** {@code signed} looks up accounts that aren't in the configuration. */
     ConfiguredAccounts(
             NodeConfig.Authorization authorization, ServerLimits server, Function<String, Optional<Account>> signed) {
         this.server = server;
@@ -27,7 +27,7 @@ public final class ConfiguredAccounts implements JetStreamAccounts {
         this.limits = limits(authorization);
     }
 
-    /** From here on there are these accounts. */
+    /** Replaces the accounts on reload. */
     void update(NodeConfig.Authorization changed) {
         limits = limits(changed);
         authorization = changed;

@@ -6,7 +6,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.stream.port.Placements;
 import java.util.List;
 
-/** Where the meta group wants streams to be, as of the newest image here. */
+/** The placement of streams according to this node's latest meta image. */
 record DesiredPlacements(MetaClient meta) implements Placements {
     @Override
     public List<PeerId> of(int stream) {

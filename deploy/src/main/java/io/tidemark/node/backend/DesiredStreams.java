@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Hands over to the streams' leaders on this node what the meta group wants. Owned by the meta thread. */
+/** Passes the desired state from the meta group to the stream leaders on this node. Owned by the meta thread. */
 public final class DesiredStreams {
     private final StreamGroups groups;
     private MetaImage told = MetaImage.EMPTY;
@@ -19,7 +19,7 @@ public final class DesiredStreams {
         this.groups = groups;
     }
 
-    /** Tells of the streams that have changed since the last image, and of those that are gone. */
+    /** Reports the streams that were changed or deleted since the previous image. */
     public void update(MetaImage image) {
         Set<GroupId> left = new HashSet<>();
         for (int number : image.streams().since(told.streams())) {
@@ -35,7 +35,7 @@ public final class DesiredStreams {
                 left.add(before.group());
             }
         }
-        // A drop carries the revision of any image that has its tombstone.
+        // A drop may carry the revision of any image that contains its tombstone.
         for (MetaImage each : List.of(told, image)) {
             each.tombstones().values().forEach(tombstone -> left.add(tombstone.group()));
         }
@@ -43,7 +43,10 @@ public final class DesiredStreams {
         told = image;
     }
 
-    /** Ends the stream in the groups that it has left. A node that was away may have seen no image of it on its way. */
+    /**
+     * Stops serving the stream in the groups that it has left. A node that was offline may have missed every image in
+     * which the move was in progress.
+     */
     private void settle(StreamAssignment before, @Nullable StreamAssignment now) {
         GroupId former = before.replicas().former();
         GroupId leaving = now == null ? null : now.replicas().former();
@@ -57,7 +60,7 @@ public final class DesiredStreams {
         }
     }
 
-    /** The stream with its consumers, of this image's revision. */
+    /** The desired state of the stream and its consumers, at this image's revision. */
     public static DesiredStream of(StreamAssignment stream, MetaImage image) {
         return new DesiredStream(
                 stream.id().value(),
@@ -65,7 +68,7 @@ public final class DesiredStreams {
                 stream.config(),
                 stream.createdAtNanos(),
                 stream.consumers(),
-                stream.givenUpAt(),
+                stream.releasedAt(),
                 image.revision());
     }
 }

@@ -23,18 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the newest {@link NodeGossip} of each linked node. A node sends its own whenever that or its links change, and gets the
- * others' as answers. Any thread.
+ * Keeps the latest {@link NodeGossip} of each linked node. A node sends its own gossip whenever that gossip or its
+ * links change, and receives the other nodes' gossip in response. Any thread.
  */
 public final class GossipExchange {
     private static final Logger LOG = LoggerFactory.getLogger(GossipExchange.class);
 
-    /** Changes within this time leave as one bulletin. */
+    /** Changes within this delay are sent as one message. */
     private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private static final Duration ANSWERED_WITHIN = Duration.ofMinutes(1);
 
-    /** How long a client waits for the other nodes to count again. */
+    /** How long a connecting client waits for the other nodes to refresh their connection counts. */
     private static final Duration RECOUNTED_WITHIN = Duration.ofSeconds(1);
 
     private final String node;
@@ -43,7 +43,7 @@ public final class GossipExchange {
     private final AccountConnections connections;
     private final Runnable onChange;
     private final AtomicBoolean isDue = new AtomicBoolean();
-    /** Completed when the answers to the next bulletin are noted. */
+    /** Completed when the responses to the next gossip message have been processed. */
     private final AtomicReference<CompletableFuture<Void>> nextAnswers =
             new AtomicReference<>(new CompletableFuture<>());
 
@@ -53,7 +53,7 @@ public final class GossipExchange {
     private long lastNumber;
     private List<Set<?>> links = List.of();
 
-    /** {@code onChange} is called when the links or the other nodes' bulletins have changed. */
+    /** {@code onChange} is called when the links or the other nodes' gossip have changed. */
     GossipExchange(String node, String serverId, Routes routes, AccountConnections connections, Runnable onChange) {
         this.node = node;
         this.serverId = serverId;
@@ -62,9 +62,9 @@ public final class GossipExchange {
         this.onChange = onChange;
     }
 
-    /** Call it before the routes listen. */
+    /** Call before the route listener opens. */
     void start() {
-        routes.serve(RouteService.Kind.BULLETIN, theirs -> {
+        routes.serve(RouteService.Kind.GOSSIP, theirs -> {
             take(List.of(theirs));
             return CompletableFuture.completedFuture(own());
         });
@@ -85,7 +85,7 @@ public final class GossipExchange {
         return answered.completeOnTimeout(null, RECOUNTED_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Routes also tell of each dial that has failed. */
+    /** Needed because the routes also notify their watchers of every failed dial. */
     private synchronized boolean haveLinksChanged() {
         List<Set<?>> before = links;
         links = List.of(Set.copyOf(routes.connected()), Set.copyOf(routes.present()));
@@ -98,13 +98,13 @@ public final class GossipExchange {
         sendSoon();
     }
 
-    /** This node's clients count no more at the other nodes, which they are about to move to. */
+    /** Tells the other nodes to stop counting this node's clients, which are about to reconnect to them. */
     void leave() {
         isLeaving = true;
         send();
     }
 
-    /** Empty where the node has sent no bulletin yet. */
+    /** Empty if no gossip has arrived from that node yet. */
     public Optional<String> serverId(String other) {
         return Optional.ofNullable(others.get(other)).map(NodeGossip::serverId);
     }
@@ -135,7 +135,7 @@ public final class GossipExchange {
     private void send() {
         isDue.set(false);
         CompletableFuture<Void> answered = nextAnswers.getAndSet(new CompletableFuture<>());
-        routes.askAll(RouteService.Kind.BULLETIN, own(), ANSWERED_WITHIN)
+        routes.askAll(RouteService.Kind.GOSSIP, own(), ANSWERED_WITHIN)
                 .thenAccept(this::take)
                 .exceptionally(failure -> {
                     LOG.error("can't process the other nodes' gossip", failure);
@@ -144,7 +144,7 @@ public final class GossipExchange {
                 .thenRun(() -> answered.complete(null));
     }
 
-    /** Notes these bulletins, and forgets those of nodes without a link. */
+    /** Records the received gossip, and discards that of nodes that are no longer linked. */
     private void take(List<Bytes> arrived) {
         synchronized (this) {
             arrived.stream().map(NodeGossip::decode).forEach(one -> others.merge(one.node(), one, NodeGossip::orNewer));

@@ -7,7 +7,7 @@ import io.tidemark.storage.Store;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Opens a node's Raft host. Tests supply a factory that puts faults between the host and its surroundings. */
+/** Opens a node's Raft host. Tests supply a factory that injects faults into the host's dependencies. */
 public interface HostFactory {
     /** See {@link RatisHost#open}. */
     RatisHost open(RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<SnapshotTransport> transfer);

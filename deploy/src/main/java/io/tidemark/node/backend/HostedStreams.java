@@ -32,7 +32,7 @@ public record HostedStreams(StreamGroups groups, MetaGroup meta) implements Stre
     }
 
     @Override
-    @SuppressWarnings("unchecked") // specFor said what the group replicates.
+    @SuppressWarnings("unchecked") // specFor determines the group's entry and reply types.
     public void started(StreamAssignment stream, Group<?, ?> group) {
         groups.attach((Group<StreamEntry, StreamReply>) group);
         MetaImage image = meta.image();
@@ -65,7 +65,7 @@ public record HostedStreams(StreamGroups groups, MetaGroup meta) implements Stre
         }
     }
 
-    /** The streams that live in the group. */
+    /** The streams that share the group. */
     private Stream<StreamAssignment> sharing(GroupId group) {
         return meta.image().streams().in(group).stream();
     }

@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node holds its cluster's links to hubs: the one whose name comes first of those that see each other. Two at once
- * would bring each message twice, so a node waits longer than another one needs to give up. Any thread.
+ * Decides whether this node holds the cluster's leaf node connections to hubs: among the linked nodes, the one whose
+ * name sorts first does. Two owners would deliver every message twice, so a new owner waits longer than the previous
+ * one needs to disconnect. Any thread.
  */
 public final class HubLinkOwner implements BooleanSupplier {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);

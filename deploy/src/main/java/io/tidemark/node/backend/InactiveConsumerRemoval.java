@@ -10,11 +10,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the meta group remove the consumers that nobody has used for their inactivity threshold. */
+/** Asks the meta group to delete consumers that have been unused for their inactivity threshold. */
 public record InactiveConsumerRemoval(MetaGroup meta, Removed removed) implements InactiveConsumers {
     private static final Logger LOG = LoggerFactory.getLogger(InactiveConsumerRemoval.class);
 
-    /** Told of each removed consumer. Called on the meta thread. */
+    /** Notified of each deleted consumer. Called on the meta thread. */
     @FunctionalInterface
     public interface Removed {
         void removed(String account, String stream, String consumer);
@@ -27,7 +27,7 @@ public record InactiveConsumerRemoval(MetaGroup meta, Removed removed) implement
                         .ifPresent(consumer -> remove(stream, consumer)));
     }
 
-    /** The removal names the revision: a consumer that was used or changed meanwhile stays. */
+    /** The command carries the consumer's revision, so a consumer that was used or changed in the meantime is kept. */
     private void remove(StreamAssignment stream, DesiredConsumer consumer) {
         meta.submit(new MetaCommand.DeleteConsumer(stream.id(), consumer.id(), consumer.revision()))
                 .whenComplete((reply, failure) -> {

@@ -7,7 +7,7 @@ import io.tidemark.stream.command.StreamResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Where the store is off: there is no stream to ask. */
+/** The stream client of a node with JetStream disabled: every request fails. */
 public final class NoStreams implements StreamClient {
     @Override
     public CompletableFuture<StreamResponse> ask(StreamRequest request, Duration deadline) {

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where others reach this node, as far as it can tell by itself.
+ * The addresses at which others can reach this node, as far as the node can determine them itself.
  *
  * @param host without a port
- * @param route host:port of the listener for routes; empty where there is none
+ * @param route host:port of the route listener; empty if there is none
  */
 record NodeAddresses(String host, String route) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
     private static final String PORT = ".*:[0-9]+";
 
-    /** @param routePort that the route listener has; 0 where there is none */
+    /** @param routePort the route listener's actual port; 0 if there is none */
     static NodeAddresses of(NodeConfig config, int routePort) {
         NodeConfig.Cluster cluster = config.cluster();
         String advertise = cluster == null ? "" : cluster.advertise();
@@ -32,7 +32,7 @@ record NodeAddresses(String host, String route) {
         return new NodeAddresses(host, cluster == null ? "" : route);
     }
 
-    /** host:port for clients; empty where the port isn't known yet. */
+    /** host:port for clients; empty if the port isn't known yet. */
     String clients(NodeConfig config, int port) {
         if (port <= 0) {
             return "";
@@ -46,7 +46,10 @@ record NodeAddresses(String host, String route) {
         return (isAny(listening) ? host : listening) + ":" + port;
     }
 
-    /** host:port for WebSocket clients, or :port where they are let in on every interface; empty where they aren't. */
+    /**
+     * host:port for WebSocket clients, or :port if the listener is bound to all interfaces; empty if there is no
+     * listener.
+     */
     static String webSocket(NodeConfig config, int port) {
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket == null || port <= 0) {
@@ -56,7 +59,7 @@ record NodeAddresses(String host, String route) {
         return webSocket.advertise().matches(PORT) ? given : (isAny(given) ? "" : given) + ":" + port;
     }
 
-    /** Completes an address that is only :port by the host of another one. */
+    /** Completes an address of the form :port with the host of {@code other}. */
     static String onHostOf(String other, String address) {
         return address.lastIndexOf(':') == 0 ? other.replaceFirst(":[0-9]+$", "") + address : address;
     }
@@ -70,7 +73,7 @@ record NodeAddresses(String host, String route) {
         return isAny(listening) ? outward(cluster) : listening;
     }
 
-    /** Whether the host is only what this node can find out by itself. */
+    /** Whether the host is auto-detected rather than configured. */
     static boolean isGuessed(NodeConfig config) {
         NodeConfig.Cluster cluster = config.cluster();
         return cluster != null
@@ -79,14 +82,15 @@ record NodeAddresses(String host, String route) {
     }
 
     /**
-     * The address of the interface that leads to the first configured route, else of the first interface. The loopback's only
-     * where all routes are this machine's: on many machines the own name leads there, which is a route like the others.
+     * The address of the interface that leads to the first configured route, or else of the first interface. Loopback
+     * is chosen only if all routes are local: on many machines the own host name resolves to loopback, and that name is
+     * listed among the routes.
      */
     private static String outward(NodeConfig.@Nullable Cluster cluster) {
         String loopback = "";
         for (String route : cluster == null ? List.<String>of() : cluster.routes()) {
             int colon = route.lastIndexOf(':');
-            // Connecting a datagram socket looks up the way and sends nothing.
+            // Connecting a datagram socket consults the routing table and sends nothing.
             try (DatagramSocket socket = new DatagramSocket()) {
                 socket.connect(
                         new InetSocketAddress(route.substring(0, colon), Integer.parseInt(route.substring(colon + 1))));

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a node tells the other nodes about itself and its clients.
+ * The state that a node shares with the other nodes about itself and its clients.
  *
- * @param number rises with each bulletin of one server id
- * @param webSocket host:port for WebSocket clients, or :port on the host of the node's routes; empty for none
- * @param connections of the accounts that have a limit, as {@code AccountConnections} names them
+ * @param number increases with each gossip message of one server id
+ * @param webSocket host:port for WebSocket clients, or :port on the node's route host; empty for none
+ * @param connections the connection counts of accounts that have a limit, keyed as in {@code AccountConnections}
  */
 public record NodeGossip(String node, String serverId, long number, String webSocket, Map<String, Long> connections) {
     public Bytes encode() {
@@ -24,7 +24,7 @@ public record NodeGossip(String node, String serverId, long number, String webSo
 
     public static NodeGossip decode(Bytes encoded) {
         JsonObject json = JsonObject.read(encoded.toArray())
-                .orElseThrow(() -> new IllegalArgumentException("a node's bulletin isn't JSON"));
+                .orElseThrow(() -> new IllegalArgumentException("a node's gossip isn't JSON"));
         JsonObject counts = json.object("connections");
         return new NodeGossip(
                 json.text("node"),
@@ -35,7 +35,10 @@ public record NodeGossip(String node, String serverId, long number, String webSo
                         .collect(Collectors.toMap(account -> account, account -> counts.number(account, 0))));
     }
 
-    /** The newer of two bulletins of a node: they come over two links, so {@code arrived} may be the older one. */
+    /**
+     * The newer of two gossip messages from one node. They travel over two links, so {@code arrived} may be the older
+     * one.
+     */
     NodeGossip orNewer(NodeGossip arrived) {
         return serverId.equals(arrived.serverId) && number > arrived.number ? this : arrived;
     }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Where and as whom this node takes part in Raft groups, and what their host is told of the cluster. */
-record RaftSetup(StoreStack.Surroundings around, Supplier<MetaImage> images) implements ClusterFacts {
+/** Configures this node's Raft host (address, identity, secret) and supplies it with facts about the cluster. */
+record RaftSetup(StoreStack.Dependencies around, Supplier<MetaImage> images) implements ClusterFacts {
     RatisConfig config(Path logs) {
         NodeConfig.Cluster cluster = around.config().cluster();
         PeerId self = around.identity().peer();
@@ -65,12 +65,12 @@ record RaftSetup(StoreStack.Surroundings around, Supplier<MetaImage> images) imp
     }
 
     @Override
-    public Map<Integer, ReplicaExtent> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> extents(Reads content) {
         return ReplicaExtents.of(content);
     }
 
     @Override
     public void needsNewerBuild(String reason) {
-        FatalErrors.ofProcess().cannotGoOn(reason);
+        FatalErrors.ofProcess().reportAndHalt(reason);
     }
 }

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a starting node's door shut until what clients ask has its right answer: they take "stream not found" and "no
- * responders" for final. Patience has bounds, because plain messages need neither a store nor other nodes.
+ * Keeps a starting node from accepting clients until it can answer them correctly, because clients treat "stream not
+ * found" and "no responders" as final. The wait has a timeout, because core NATS messaging needs neither the store nor
+ * other nodes.
  */
 public final class Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
@@ -18,10 +19,10 @@ public final class Readiness {
     private volatile boolean cancelled;
 
     /**
-     * Waits until nothing is missing, or as long as nothing gets on.
+     * Waits until nothing is missing, or until there has been no progress for {@code timeout}.
      *
-     * @param missing what is missing now, in words that change where something gets on; empty where nothing is
-     * @param timeout how long the same words are waited for; then they are logged
+     * @param missing describes what is still missing, in a text that changes with any progress; empty if nothing is
+     * @param timeout how long the text may stay the same; after that it is logged and the wait is over
      */
     public void await(Supplier<String> missing, Duration timeout) {
         String last = "";
@@ -38,7 +39,7 @@ public final class Readiness {
         }
     }
 
-    /** Ends all waiting: the node is to end. Any thread. */
+    /** Cancels all waiting because the node is shutting down. Any thread. */
     public void cancel() {
         cancelled = true;
     }

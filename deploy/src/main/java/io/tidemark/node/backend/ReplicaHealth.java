@@ -2,7 +2,7 @@ package io.tidemark.node.backend;
 
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ratis.RatisHost;
 import java.util.Optional;
@@ -11,14 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether this node's replicas can be counted on, so that the next node may be restarted. A replica that the node gets while
- * it runs is well unless it fails: new streams and load don't make a node unhealthy. Any thread.
+ * Reports whether this node's replicas are healthy, so that a rolling restart may proceed to the next node. A replica
+ * assigned while the node runs is healthy unless it fails: new streams and load don't make a node unhealthy. Any
+ * thread.
  */
 public final class ReplicaHealth {
     private final RatisHost host;
     private final MetaGroup meta;
 
-    /** The groups that this node had a part in when it joined. */
+    /** The groups of which this node was a member when it joined. */
     private volatile Set<GroupId> awaited = Set.of();
 
     ReplicaHealth(RatisHost host, MetaGroup meta) {
@@ -26,26 +27,29 @@ public final class ReplicaHealth {
         this.meta = meta;
     }
 
-    /** This node's image is as new as the leader's, for the first time since its start. */
+    /** Called when this node's meta image has caught up with the leader's for the first time since startup. */
     void joined() {
         awaited = carried().map(StreamAssignment::group).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** What is wrong with any of the replicas; empty where nothing is. */
+    /** The first problem of any replica; empty if all are healthy. */
     public Optional<String> trouble() {
         return Stream.concat(carried(), firstOfEachGroup().filter(this::isRetiring))
-                .filter(stream -> !stream.replicas().hasLostMajority() || hasFailed(stream)) // No restart helps it.
+                .filter(stream -> !stream.replicas().hasLostMajority() || hasFailed(stream)) // A restart wouldn't help.
                 .flatMap(stream -> trouble(stream).stream())
                 .findFirst()
                 .or(() -> meta.group()
                         .flatMap(group -> host.trouble(group.id()))
                         .map(trouble -> "JetStream is not current: the metadata here " + trouble))
-                .or(() -> host.runs().isOutdated()
+                .or(() -> host.staleDetector().isOutdated()
                         ? Optional.of("JetStream is not current: this node runs on an older copy of its directory")
                         : Optional.empty());
     }
 
-    /** What is wrong with the replica of a stream that this node is a peer of, or {@linkplain #isRetiring still votes in}. */
+    /**
+     * The problem, if any, of the replica of a stream that this node is a peer of or {@linkplain #isRetiring still
+     * votes in}.
+     */
     public Optional<String> trouble(StreamAssignment stream) {
         Optional<String> trouble;
         if (hasFailed(stream)) {
@@ -67,13 +71,16 @@ public final class ReplicaHealth {
                 || stream.replicas().isUnderRepair(host.self());
     }
 
-    /** Gives an older copy of the directory its votes back once it lacks nothing. Only behind {@link #joined}. */
+    /**
+     * Lets a node that runs on an outdated copy of its directory vote again once it has caught up. Call only after
+     * {@link #joined}.
+     */
     void reviewOutdated() {
-        if (host.runs().isOutdated()
+        if (host.staleDetector().isOutdated()
                 && meta.group().filter(group -> host.hasCaughtUp(group.id())).isPresent()
                 && carried().noneMatch(this::isBehind)
                 && firstOfEachGroup().noneMatch(this::isLeavingBehind)) {
-            host.runs().caughtUp();
+            host.staleDetector().caughtUp();
         }
     }
 
@@ -87,7 +94,7 @@ public final class ReplicaHealth {
 
     /** A replica that is being moved away still votes. */
     public boolean isRetiring(StreamAssignment stream) {
-        return stream.replicas().recovery().get(host.self()) == Recovery.RETIRING;
+        return stream.replicas().recovery().get(host.self()) == Phase.RETIRING;
     }
 
     private boolean isLeavingBehind(StreamAssignment stream) {

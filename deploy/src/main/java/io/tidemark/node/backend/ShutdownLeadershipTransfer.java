@@ -14,23 +14,25 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives away what a node leads before it ends, so that no election has to find out that it is gone. */
+/**
+ * Transfers the leadership of this node's groups before shutdown, so that they needn't wait for an election timeout.
+ */
 final class ShutdownLeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownLeadershipTransfer.class);
 
-    /** For all groups together: what nobody has taken by then is left to an election. */
+    /** The timeout for all groups together. Groups that haven't been transferred by then hold an election. */
     private static final long BOUND_SECONDS = 5;
 
-    /** The other nodes, in the order in which their present links came up. */
+    /** The other nodes, in the order in which their current links came up. */
     private final Set<String> bySeniority = new LinkedHashSet<>();
 
-    /** These nodes have a link now. */
+    /** Updates the set of linked nodes. */
     synchronized void linked(Set<String> nodes) {
         bySeniority.retainAll(nodes);
         bySeniority.addAll(nodes);
     }
 
-    /** Returns once every group that this node leads is led by another member, where one can take it. */
+    /** Returns once every group that this node leads has a new leader, if it has an eligible member. */
     void of(GroupHost host) {
         List<CompletableFuture<Void>> transfers = new ArrayList<>();
         for (GroupId id : host.onDisk()) {
@@ -47,7 +49,10 @@ final class ShutdownLeadershipTransfer {
                 .flatMap(group -> successor(group.status(), host.self()));
     }
 
-    /** Prefers the node that has been there longest: one that has just started has the log, but may need seconds to apply it. */
+    /**
+     * Prefers the node that has been linked longest: a node that has just started has the log, but may need seconds to
+     * apply it.
+     */
     synchronized Optional<PeerId> successor(GroupStatus group, PeerId leader) {
         return bySeniority.stream()
                 .flatMap(node -> group.successor(leader, peer -> peer.node().equals(node)).stream())

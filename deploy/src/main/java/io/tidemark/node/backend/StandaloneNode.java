@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What stands in the place of the links where the configuration has no cluster: there is no other node. */
+/** Replaces the routes if no cluster is configured: reports that there are no other nodes. */
 final class StandaloneNode implements Neighbours, MetaLink, LeaderLink, SnapshotTransport {
     @Override
     public void announce(Announcement mine) {}

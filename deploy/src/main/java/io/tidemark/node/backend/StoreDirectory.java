@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a node keeps its database, its Raft logs and its scratch files, and what becomes of a database that is damaged as a
- * whole: in a cluster it is set aside, never deleted, and each replica is then repaired as any damaged one is.
+ * The directory with a node's database, Raft logs and scratch files. Also handles a database that is corrupt as a
+ * whole: in a cluster it is moved aside, never deleted, and each replica is then repaired like any other damaged
+ * replica.
  */
 record StoreDirectory(Path root) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
@@ -38,7 +39,7 @@ record StoreDirectory(Path root) {
         return root.resolve("store");
     }
 
-    /** Throws {@link StartException} where the database is damaged and there are no other nodes to fill a new one. */
+    /** Throws {@link StartException} if the database is corrupt and there are no other nodes to rebuild it from. */
     RocksStore open(boolean isClustered) {
         keepToOwner();
         try {
@@ -57,7 +58,7 @@ record StoreDirectory(Path root) {
         }
     }
 
-    /** Closing the directory closes all that is below it. */
+    /** Restricting access to the directory also protects everything below it. */
     private void keepToOwner() {
         try {
             DurableFiles.createDirectories(root);
@@ -74,7 +75,7 @@ record StoreDirectory(Path root) {
             throw new StartException(database() + " is a link to nothing: is its disk mounted?");
         }
         if (isClustered && Files.notExists(database().resolve("CURRENT"))) {
-            // No log is trusted to rebuild its group: that may have begun with content which no entry tells of.
+            // Don't rebuild a group from its log: the group may have started with content that is in no log entry.
             try {
                 RatisHost.condemnAll(logs(), "the node's store was lost");
             } catch (IOException e) {
@@ -99,7 +100,10 @@ record StoreDirectory(Path root) {
         LOG.error("The store is damaged, and other nodes fill a new one. The old one is kept in {}: {}", aside, cause);
     }
 
-    /** The directory for backups that are being received. Those of the last run are deleted, and nothing else in it. */
+    /**
+     * The directory for backups that are being uploaded. Deletes the uploads left by the previous run, and no other
+     * files.
+     */
     Path scratch() {
         try {
             Path directory = Files.createDirectories(root.resolve("restore"));

@@ -74,19 +74,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's store, the groups on it, and the loops that keep them as the meta group wants. Built whole by {@link #open}, set
- * going by {@link #start}.
+ * The JetStream side of a node: the store, the Raft groups on it, and the loops that reconcile them with the meta
+ * group's desired state. Fully constructed by {@link #open} and started by {@link #start}.
  */
 public final class StoreStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStack.class);
     private static final int STREAM_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
-    /** What consumers' leaders may take to record how far they are. */
+    /** How long consumer leaders may take to record their progress before they step down. */
     private static final Duration RETIREMENT = Duration.ofSeconds(2);
 
     private static final int RAFT_PORT_DISTANCE = 1000;
 
     private static final Duration HELD_WITHIN = Duration.ofSeconds(2);
-    /** For what one stream asks of another. */
+    /** The timeout for requests from one stream to another. */
     private static final Duration OTHERS_DEADLINE = Duration.ofSeconds(5);
 
     private final ScheduledExecutorService metaThread = MemoryErrors.reportingScheduler(DaemonThreads.numbered("meta"));
@@ -109,11 +109,11 @@ public final class StoreStack implements AutoCloseable {
     private volatile boolean joined;
 
     /**
-     * What a node's store is built for.
+     * The dependencies of the stack.
      *
-     * @param routes null where the configuration has no cluster
+     * @param routes null if no cluster is configured
      */
-    record Surroundings(
+    record Dependencies(
             NodeConfig config,
             NodeFacts facts,
             Gateway gateway,
@@ -121,11 +121,11 @@ public final class StoreStack implements AutoCloseable {
             NodeAddresses addresses,
             @Nullable Routes routes) {}
 
-    static StoreStack open(Surroundings around, HostFactory hosts) {
+    static StoreStack open(Dependencies around, HostFactory hosts) {
         return new StoreStack(around, hosts);
     }
 
-    private StoreStack(Surroundings around, HostFactory hosts) {
+    private StoreStack(Dependencies around, HostFactory hosts) {
         config = around.config();
         accounts = new ConfiguredAccounts(config.authorization(), serverLimits(), around.gateway()::account);
         Routes routes = around.routes();
@@ -152,7 +152,7 @@ public final class StoreStack implements AutoCloseable {
                         Runtime.getRuntime().availableProcessors(),
                         routes == null ? "" : config.jetStream().uniqueTag()));
 
-        meta.judgeAccountsBy(AccountReservations.of(accounts));
+        meta.setAccountBudgets(AccountReservations.of(accounts));
         ServerIdentity server = new ServerIdentity(
                 around.facts().serverName(),
                 around.facts().serverId(),
@@ -230,7 +230,7 @@ public final class StoreStack implements AutoCloseable {
                 around.identity(), setup(around.addresses()), meta, host, neighbours, metaThread, random);
         reconciler = new Reconciler(meta, host, metaLink, new HostedStreams(groups, meta), metaThread);
         health = new ReplicaHealth(host, meta);
-        meta.handOvers().retireBy(group -> groups.retire(group, RETIREMENT));
+        meta.handOvers().retireBy(group -> groups.prepareStepDown(group, RETIREMENT));
         DesiredStreams desired = new DesiredStreams(groups);
         meta.watch(image -> {
             gateway.streams().update(image);
@@ -250,7 +250,7 @@ public final class StoreStack implements AutoCloseable {
         metaThread.scheduleWithFixedDelay(news::tick, every, every, TimeUnit.NANOSECONDS);
     }
 
-    /** Tells clients of this node that the leaders at which their requests waited are gone. */
+    /** Sends a leadership change status to local clients whose pull requests were waiting at a leader that is gone. */
     private void endPulls(List<StreamRequest.Pull> orphans, ApiReplies replies) {
         for (StreamRequest.Pull pull : orphans) {
             meta.image().stream(pull.stream())
@@ -283,7 +283,7 @@ public final class StoreStack implements AutoCloseable {
                 account -> CompletableFuture.supplyAsync(() -> stores.answer(account), streamThreads));
     }
 
-    /** Enters the cluster, then hosts what the cluster wants here. */
+    /** Joins the cluster, then starts the groups assigned to this node. */
     void start() {
         membership.start().whenComplete((done, failure) -> {
             if (failure == null) {
@@ -295,7 +295,10 @@ public final class StoreStack implements AutoCloseable {
         });
     }
 
-    /** What this node remembers may be old: it has joined once its image is as new as the leader's. */
+    /**
+     * The persisted meta image may be stale, so the node counts as joined only once its image has caught up with the
+     * leader's.
+     */
     private void awaitNewestImage() {
         meta.caughtUp().whenComplete((revision, failure) -> {
             if (failure == null) {
@@ -328,19 +331,19 @@ public final class StoreStack implements AutoCloseable {
         return api;
     }
 
-    /** True where this node has known all that exists, and the meta group has a leader. */
+    /** True if this node has caught up with the meta group since startup, and that group has a leader. */
     public boolean isLed() {
         return joined && meta.leader() != null;
     }
 
-    /** Completes, with the reason, when only a new start of the node helps. */
+    /** Completes, with the reason, when the node can recover only by restarting. */
     public CompletableFuture<String> needsRestart() {
         return host.storeLost()
                 .thenApply(lost -> "The store takes nothing any more, though the disk does")
                 .applyToEither(membership.damaged().thenApply(found -> "The metadata is damaged"), reason -> reason);
     }
 
-    /** What is wrong with the disk; empty where nothing is. */
+    /** The disk's problem; empty if there is none. */
     public Optional<String> diskTrouble() {
         if (host.isDiskFull()) {
             return Optional.of("the disk is nearly full");
@@ -348,7 +351,9 @@ public final class StoreStack implements AutoCloseable {
         return store.isFailing() ? Optional.of("writes to the store fail") : Optional.empty();
     }
 
-    /** What clients would miss now; empty where nothing is missing, or only other nodes can bring it. */
+    /**
+     * Describes what is still needed to serve clients; empty if nothing, or if only the return of other nodes can help.
+     */
     String missing() {
         if (membership.isMember() && meta.group().isEmpty()) {
             return "what this node remembers of its cluster";
@@ -365,7 +370,10 @@ public final class StoreStack implements AutoCloseable {
                 : "the leaders of " + leaderless.size() + " groups of streams, " + leaderless.get(0);
     }
 
-    /** The first stream of each group whose replica here doesn't know a leader yet, without those that can't run. */
+    /**
+     * The name of the first stream of each group whose local replica doesn't know a leader yet, except groups that
+     * can't run.
+     */
     private List<String> leaderless() {
         List<String> names = new ArrayList<>();
         for (Collection<StreamAssignment> group : meta.image().streams().groups()) {
@@ -388,23 +396,23 @@ public final class StoreStack implements AutoCloseable {
     }
 
     /**
-     * Ends the service of consumers, while their clients can still be told, records how far they are, and gives away what this
-     * node leads.
+     * Stops serving consumers while their clients can still be notified, records their progress, and transfers this
+     * node's leaderships.
      */
     void leave() {
-        CompletableFuture.allOf(client.leave(RETIREMENT), groups.retire(RETIREMENT))
+        CompletableFuture.allOf(client.leave(RETIREMENT), groups.prepareStepDown(RETIREMENT))
                 .join();
         handOver.of(host);
     }
 
-    /** Ends this node's part in all groups. What other nodes still ask is refused. */
+    /** Stops this node's members of all groups. Further requests from other nodes are rejected. */
     public void stop() {
         reconciler.stop();
         membership.stop();
         host.close();
     }
 
-    /** Behind {@link #stop}, once no other node can ask anything. */
+    /** Call after {@link #stop}, once no more requests can arrive from other nodes. */
     @Override
     public void close() {
         for (ExecutorService executor : List.of(metaThread, timer, streamThreads)) {
@@ -419,7 +427,10 @@ public final class StoreStack implements AutoCloseable {
         }
     }
 
-    /** Whether other nodes hold all that this one does. A damaged store with the only copy of a stream stays: it can be read. */
+    /**
+     * Whether other nodes hold everything that this node holds. A damaged store with the only copy of a stream stays in
+     * place, because it can still be read.
+     */
     private boolean isReplaceable() {
         return joined && Takeover.isDispensable(meta.image(), host.self());
     }
@@ -438,7 +449,7 @@ public final class StoreStack implements AutoCloseable {
                 capacity());
     }
 
-    /** From here on there are these accounts, limits and tags. */
+    /** Applies the accounts, limits and tags of a reloaded configuration. */
     void reload(NodeConfig next, NodeFacts facts, NodeAddresses addresses) {
         config = next;
         accounts.update(next.authorization());
@@ -460,7 +471,7 @@ public final class StoreStack implements AutoCloseable {
                 ServerLimits.AccountLimits.NONE);
     }
 
-    /** What isn't configured depends on the machine, and changes. */
+    /** Counts an unset limit as unlimited, because its default depends on the machine and varies. */
     private StoreLimits configuredLimits() {
         NodeConfig.JetStream jetStream = config.jetStream();
         return new StoreLimits(
@@ -482,7 +493,7 @@ public final class StoreStack implements AutoCloseable {
                 runtime.availableProcessors(), runtime.maxMemory(), descriptors < 0 ? Long.MAX_VALUE : descriptors);
     }
 
-    /** Where the node listens for replication; 0 for a port that is drawn. */
+    /** The port of the Raft listener; 0 for a random port. */
     public static int raftPort(NodeConfig.Cluster cluster) {
         if (cluster.raftPort() > 0) {
             return cluster.raftPort();

@@ -23,7 +23,7 @@ final class AccountKeys {
         return new ConfigSection<>(
                 "accounts",
                 List.of(
-                        used("users", "", "The account's users.", (draft, value) -> {
+                        used("users", "", "The account's users: see the `users` table.", (draft, value) -> {
                             for (Cell user : value.list()) {
                                 draft.users.add(AuthorizationKeys.user(user));
                             }
@@ -31,34 +31,40 @@ final class AccountKeys {
                         used(
                                 "jetstream",
                                 "off",
-                                "The account's store, with its limits.",
+                                "Enables JetStream for the account: `enabled`, or a block of limits such as"
+                                        + " `max_memory`, `max_file`, `max_streams` and `max_consumers`.",
                                 (draft, value) -> jetStream(draft, value)),
                         used(
                                 "limits",
                                 "none",
-                                "What its clients may use together.",
+                                "Limits for the account's clients: `max_connections` and `max_leafnodes`"
+                                        + " (across the cluster), `max_subscriptions` (per connection) and"
+                                        + " `max_payload`.",
                                 (draft, value) -> draft.connections = connections(value)),
                         used(
                                 "exports",
                                 "",
-                                "Subjects that other accounts may import: `{ stream: … }` or `{ service: … }`, with `accounts` for some only.",
+                                "Subjects that other accounts may import: `{ stream: … }` or `{ service: …"
+                                        + " }`. Add `accounts` to restrict an export to the listed accounts.",
                                 (draft, value) ->
                                         value.list().forEach(cell -> draft.exports.add(SharingKeys.export(cell)))),
                         used(
                                 "imports",
                                 "",
-                                "Other accounts' subjects: `{ stream: { account: …, subject: … }, to: … }`, `service` likewise.",
+                                "Subjects imported from other accounts: `{ stream: { account: …, subject: …"
+                                        + " }, to: … }`, or the same with `service`.",
                                 (draft, value) ->
                                         value.list().forEach(cell -> draft.imports.add(SharingKeys.importFrom(cell)))),
                         used(
                                 "mappings/maps",
                                 "",
-                                "Other names for what clients publish: `from: to`, or `from: [{ dest: …, weight: 20% }, …]`.",
+                                "Rewrites the subjects that clients publish to: `from: to`, or weighted,"
+                                        + " `from: [{ dest: …, weight: 20% }, …]`.",
                                 (draft, value) -> draft.mappings = SharingKeys.mappings(value)),
                         used(
                                 "default_permissions",
                                 "all",
-                                "Permissions of its users without their own.",
+                                "Permissions for the account's users that have none of their own.",
                                 (draft, value) -> draft.defaultPermissions = PermissionKeys.read(value)),
                         refused("nkey"),
                         refused("msg_trace/trace_dest")));

@@ -2,7 +2,7 @@ package io.tidemark.node.config;
 
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.subject.AccountImports;
-import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.SubjectImport.Answers;
@@ -17,16 +17,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Joins what accounts import with what others export. */
+/** Resolves the accounts' imports against the other accounts' exports. */
 final class AccountSharing {
     private final Map<String, AccountDraft> accounts;
-    private final List<Way> ways = new ArrayList<>();
+    private final List<ImportRoute> ways = new ArrayList<>();
 
     private AccountSharing(Map<String, AccountDraft> accounts) {
         this.accounts = accounts;
     }
 
-    /** Throws {@link ConfigException} for an import that nobody exports to the account. */
+    /** Throws {@link ConfigException} for an import without a matching export to that account. */
     static AccountImports of(Map<String, AccountDraft> accounts, SubjectMappings ofDefaultAccount) {
         AccountSharing sharing = new AccountSharing(accounts);
         Map<String, SubjectMappings> mappings = new HashMap<>();
@@ -60,7 +60,7 @@ final class AccountSharing {
         return new AccountOutline(exports, imports, null);
     }
 
-    /** The subject as the importing account has it. */
+    /** The subject in the importing account. */
     private static String local(ImportDraft wanted, SourceDraft source) {
         if (!wanted.to.isEmpty()) {
             return wanted.to;
@@ -83,7 +83,7 @@ final class AccountSharing {
     private void addStream(String account, ImportDraft wanted, SourceDraft source) {
         export("stream", account, source);
         String to = local(wanted, source);
-        ways.add(new Way(
+        ways.add(new ImportRoute(
                 source.account,
                 source.subject,
                 new SubjectImport(account, SubjectImport.mapper(source.subject, to), null)));
@@ -92,7 +92,7 @@ final class AccountSharing {
     private void addService(String account, ImportDraft wanted, SourceDraft source) {
         ExportDraft export = export("service", account, source);
         String here = local(wanted, source);
-        ways.add(new Way(
+        ways.add(new ImportRoute(
                 account,
                 here,
                 new SubjectImport(

@@ -8,7 +8,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Hosts and ports as they are written in the file and on the command line. */
+/** Parses hosts and ports from the configuration file and the command line. */
 final class Addresses {
     private Addresses() {}
 
@@ -33,7 +33,7 @@ final class Addresses {
         }
     }
 
-    /** Another node's listener: a URL, of which scheme and user don't matter. */
+    /** host:port of a route URL; the scheme and the credentials are ignored. */
     static String route(Cell cell, String url) {
         String address =
                 url.replaceFirst("^[a-z-]+://", "").replaceFirst("^[^@/]*@", "").replaceFirst("/.*$", "");
@@ -41,7 +41,7 @@ final class Addresses {
                 .toString();
     }
 
-    /** The user and password that an address begins with. */
+    /** The user and password in a URL, if any. */
     static Optional<Credentials> credentials(Cell cell, String url) {
         String authority = url.replaceFirst("^[a-z-]+://", "").replaceFirst("/.*$", "");
         int at = authority.lastIndexOf('@');
@@ -55,7 +55,7 @@ final class Addresses {
         return Optional.of(new Credentials(unescaped(cell, parts[0]), unescaped(cell, parts[1])));
     }
 
-    /** A part of a URL, in which some characters are written as numbers. */
+    /** Decodes a percent-encoded part of a URL. */
     static String unescaped(Cell cell, String text) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The {@code authorization} block, and the users that it and the accounts hold. */
+/** The {@code authorization} block, and the user entries in that block and in accounts. */
 final class AuthorizationKeys {
     private static final Set<String> CONNECTION_TYPES =
             Set.of("STANDARD", "WEBSOCKET", "LEAFNODE", "LEAFNODE_WS", "MQTT", "MQTT_WS", "IN_PROCESS");
@@ -24,19 +24,27 @@ final class AuthorizationKeys {
         return new ConfigSection<>(
                 "authorization",
                 List.of(
-                        used("user/username", "", "The single user.", (draft, value) -> draft.user = value.word()),
+                        used(
+                                "user/username",
+                                "",
+                                "User name, if all clients share one user.",
+                                (draft, value) -> draft.user = value.word()),
                         used(
                                 "pass/password",
                                 "",
-                                "Its password, or a bcrypt hash of it.",
+                                "Password of `user`, in plain text or as a bcrypt hash.",
                                 (draft, value) -> draft.password = value.secret()),
-                        used("token", "", "The single token.", (draft, value) -> draft.token = value.secret()),
+                        used(
+                                "token",
+                                "",
+                                "Token that all clients must present; an alternative to `user` or `users`.",
+                                (draft, value) -> draft.token = value.secret()),
                         used(
                                 "timeout",
                                 "2s",
-                                "Time to give credentials.",
+                                "Time that a client has to authenticate after connecting.",
                                 (draft, value) -> draft.authTimeout = seconds(value)),
-                        used("users", "", "Several users.", (draft, value) -> {
+                        used("users", "", "List of users: see the `users` table.", (draft, value) -> {
                             draft.usersGiven = true;
                             for (Cell cell : value.list()) {
                                 add(draft, user(cell), "$G", cell);
@@ -45,12 +53,12 @@ final class AuthorizationKeys {
                         used(
                                 "default_permissions/permissions",
                                 "all",
-                                "Permissions of users without their own.",
+                                "Permissions for users that have none of their own.",
                                 (draft, value) -> draft.defaultPermissions = PermissionKeys.read(value)),
                         used(
                                 "auth_callout/auth_hook",
                                 "",
-                                "A service that decides who comes in: see below.",
+                                "Delegates authentication to an external service: see `authorization.auth_callout`.",
                                 (draft, value) -> draft.callout = CalloutKeys.read(value)),
                         refused("proxy_required")));
     }
@@ -59,26 +67,27 @@ final class AuthorizationKeys {
         return new ConfigSection<>(
                 "users",
                 List.of(
-                        used("user/username", "", "The name.", (draft, value) -> draft.name = value.word()),
+                        used("user/username", "", "User name.", (draft, value) -> draft.name = value.word()),
                         used(
                                 "pass/password",
                                 "",
-                                "The password or its hash.",
+                                "Password, in plain text or as a bcrypt hash.",
                                 (draft, value) -> draft.password = value.secret()),
                         used(
                                 "permission/permissions/authorization",
                                 "all",
-                                "What the user may do.",
+                                "The user's permissions: `publish`, `subscribe` and `allow_responses`.",
                                 (draft, value) -> draft.permissions = PermissionKeys.read(value)),
                         used(
                                 "allowed_connection_types/connection_types/clients",
                                 "all",
-                                "How the user may connect.",
+                                "Connection types that the user may use, such as `STANDARD`, `WEBSOCKET` or"
+                                        + " `LEAFNODE`.",
                                 (draft, value) -> draft.connections = connections(value)),
                         used(
                                 "nkey",
                                 "",
-                                "The public key of a user without a password.",
+                                "The user's public nkey, instead of a name and password.",
                                 (draft, value) -> draft.nkey = nkey(value)),
                         refused("proxy_required")));
     }
@@ -143,7 +152,7 @@ final class AuthorizationKeys {
         return types;
     }
 
-    /** A time, or seconds as a number. */
+    /** A duration, or a number of seconds. */
     static Duration seconds(Cell cell) {
         return cell.value() instanceof NumberValue number ? Duration.ofSeconds(number.number()) : cell.duration();
     }

@@ -8,11 +8,11 @@ import io.tidemark.node.config.ConfigSection.Cell;
 import java.util.List;
 import java.util.Set;
 
-/** The {@code auth_callout} block: a service that decides who comes in. */
+/** The {@code auth_callout} block, which delegates authentication to an external service. */
 final class CalloutKeys {
     private CalloutKeys() {}
 
-    /** What the block says. */
+    /** The values read from the block. */
     static final class CalloutDraft {
         String issuer = "";
         String account = "$G";
@@ -28,27 +28,29 @@ final class CalloutKeys {
                         used(
                                 "issuer",
                                 "",
-                                "The account key that the service signs with.",
+                                "Public account nkey with which the auth service signs user JWTs.",
                                 (draft, value) -> draft.issuer = issuer(value)),
                         used(
                                 "account/acc",
                                 "$G",
-                                "The account in which the service listens to `" + Callout.SUBJECT + "`.",
+                                "Account in which the auth service subscribes to `" + Callout.SUBJECT + "`.",
                                 (draft, value) -> draft.account = value.word()),
                         used(
                                 "auth_users/users",
                                 "",
-                                "Users who come in without it: the service's own.",
+                                "Users that bypass the callout, such as the auth service's own user.",
                                 (draft, value) -> draft.users = words(value)),
                         used(
                                 "xkey/key",
                                 "",
-                                "The service's public curve key: requests are encrypted for it.",
+                                "The auth service's public curve key (xkey). If set, requests and responses"
+                                        + " are encrypted.",
                                 (draft, value) -> draft.exchangeKey = exchangeKey(value)),
                         used(
                                 "allowed_accounts",
                                 "all",
-                                "Accounts whose configured users it decides about, too.",
+                                "Accounts whose configured users also go through the callout. Configured"
+                                        + " users of other accounts bypass it.",
                                 (draft, value) -> draft.accounts = words(value))));
     }
 

@@ -18,7 +18,7 @@ final class ClusterKeys {
         return new ConfigSection<>(
                 "cluster",
                 List.of(
-                        used("name", "", "The cluster's name; required.", (draft, value) -> {
+                        used("name", "", "Name of the cluster; required with JetStream.", (draft, value) -> {
                             draft.name = value.word();
                             if (draft.name.indexOf(' ') >= 0) {
                                 throw value.problems().at(value.place(), "cluster name cannot contain spaces");
@@ -27,19 +27,19 @@ final class ClusterKeys {
                         used(
                                 "listen",
                                 "0.0.0.0:6222",
-                                "Host and port for other nodes.",
+                                "Host and port for route connections from other nodes.",
                                 (draft, value) -> draft.listen = Addresses.read(value, draft.listen.host())),
                         used(
                                 "host/net",
                                 "0.0.0.0",
-                                "Host for other nodes.",
+                                "Host for route connections.",
                                 (draft, value) -> draft.listen = new Listen(value.text(), draft.listen.port())),
                         used(
                                 "port",
                                 "6222",
-                                "Port for other nodes.",
+                                "Port for route connections.",
                                 (draft, value) -> draft.listen = new Listen(draft.listen.host(), value.count())),
-                        used("routes", "none", "Other nodes' addresses.", (draft, value) -> {
+                        used("routes", "none", "Route URLs of the other nodes.", (draft, value) -> {
                             for (Cell route : value.list()) {
                                 draft.routes.add(Addresses.route(route, route.word()));
                                 Addresses.credentials(route, route.word()).ifPresent(draft.routeCredentials::add);
@@ -48,23 +48,29 @@ final class ClusterKeys {
                         used(
                                 "cluster_advertise/advertise",
                                 "",
-                                "host:port that other nodes reach this one at.",
+                                "Address (`host:port`) at which other nodes reach this node's route listener.",
                                 (draft, value) -> draft.advertise = value.word()),
                         used(
                                 "no_advertise",
                                 "false",
-                                "Don't tell clients of other nodes.",
+                                "Don't advertise the other nodes' addresses to clients.",
                                 (draft, value) -> draft.advertiseClients = !value.flag()),
                         used(
                                 "raft_port",
                                 "the port + 1000",
-                                "Port of replication; drawn once where the port is random.",
+                                "Port for Raft replication. If the route port is random, so is this one; it"
+                                        + " is chosen once.",
                                 (draft, value) -> draft.raftPort = value.count()),
-                        used("founders", "", "Names of the nodes that found the cluster.", (draft, value) -> {
-                            for (Cell initialMember : value.list()) {
-                                draft.initialMembers.add(initialMember.word());
-                            }
-                        }),
+                        used(
+                                "founders",
+                                "",
+                                "Names of the nodes that bootstrap a new cluster. If not set, bootstrap"
+                                        + " waits for as many nodes as `routes` lists.",
+                                (draft, value) -> {
+                                    for (Cell initialMember : value.list()) {
+                                        draft.initialMembers.add(initialMember.word());
+                                    }
+                                }),
                         ignored("connect_retries", ""),
                         ignored("connect_backoff", ""),
                         ignored("pool_size", ""),
@@ -76,19 +82,20 @@ final class ClusterKeys {
                         used(
                                 "authorization",
                                 "none",
-                                "What all nodes prove to each other that they know.",
+                                "Shared credentials with which the nodes authenticate each other: see"
+                                        + " `cluster.authorization`.",
                                 (draft, value) -> authorization().read(value, draft)),
                         used(
                                 "tls",
                                 "none",
-                                "Encrypts what nodes say to each other: `cert_file`, `key_file` and `ca_file`; each"
-                                        + " node shows a certificate that the authority has signed.",
+                                "Mutual TLS between nodes: `cert_file`, `key_file` and `ca_file`. Every"
+                                        + " node must present a certificate signed by that CA.",
                                 (draft, value) -> draft.tls = TlsKeys.read(value)),
                         refused("permissions"),
                         refused("accounts")));
     }
 
-    /** The {@code authorization} block in it. */
+    /** The {@code cluster.authorization} block. */
     static ConfigSection<ClusterDraft> authorization() {
         return new ConfigSection<>(
                 "cluster.authorization",
@@ -96,12 +103,12 @@ final class ClusterKeys {
                         used(
                                 "user/username",
                                 "",
-                                "A name; the same on all nodes.",
+                                "User name; must be the same on all nodes.",
                                 (draft, value) -> draft.user = value.word()),
                         used(
                                 "pass/password",
                                 "",
-                                "A password; the same on all nodes.",
+                                "Password; must be the same on all nodes.",
                                 (draft, value) -> draft.password = value.secret()),
                         ignored("timeout", ""),
                         refused("token"),

@@ -8,14 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line, in the Go style: one dash or two, {@code -x v} or {@code -x=v}; switches only as {@code -x} or {@code
- * -x=false}; parsing stops at the first word that is no flag.
+ * The command line, parsed as Go does: one dash or two, {@code -x v} or {@code -x=v}; boolean flags only as {@code -x}
+ * or {@code -x=false}. Parsing stops at the first argument that isn't a flag.
  *
- * @param values by the flag's first name
- * @param words what stood behind the flags
+ * @param values keyed by the flag's first name
+ * @param words the arguments after the flags
  */
 public record CommandLine(Map<String, String> values, List<String> words) {
-    /** A line that can't be read: the message for standard error; the usage follows on standard output, exit code 0. */
+    /**
+     * An invalid command line. The message goes to standard error and the usage to standard output; the exit code is 0.
+     */
     public static final class UsageException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -24,7 +26,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
         }
     }
 
-    /** What a flag takes. */
+    /** The type of a flag's value. */
     private enum Takes {
         SWITCH,
         TEXT,
@@ -124,12 +126,12 @@ public record CommandLine(Map<String, String> values, List<String> words) {
         return new CommandLine(values, List.of(arguments).subList(next, arguments.length));
     }
 
-    /** The flag's value as text; null where it wasn't given. */
+    /** The flag's value as text; null if it wasn't given. */
     public @Nullable String text(String firstName) {
         return values.get(firstName);
     }
 
-    /** True where the switch was given and isn't false. */
+    /** True if the boolean flag was given and isn't false. */
     public boolean has(String firstName) {
         return "true".equals(values.get(firstName));
     }
@@ -138,7 +140,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
         return values.containsKey(firstName);
     }
 
-    /** The flags with their descriptions, for people. */
+    /** The help text: the flags with their descriptions. */
     public static String usage(String program) {
         StringBuilder usage = new StringBuilder("\nUsage: " + program + " [options]\n\nOptions:\n");
         for (Flag flag : FLAGS) {

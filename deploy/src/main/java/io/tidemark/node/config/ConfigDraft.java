@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A configuration in the making: the file's rows and the flags fill it in. */
+/** The mutable configuration that is filled in while the file and the flags are read. */
 final class ConfigDraft {
     static final int MAX_CONTROL_LINE = 4096;
     static final int MAX_PAYLOAD = 1 << 20;
@@ -149,12 +149,12 @@ final class ConfigDraft {
         @Nullable
         TlsDraft tls;
 
-        /** What the routes' addresses say. */
+        /** The credentials in the route URLs. */
         final Set<Credentials> routeCredentials = new LinkedHashSet<>();
 
         /**
-         * What other nodes may know. Without an {@code authorization} of its own a node also links to nodes that ask for none,
-         * whatever its routes say.
+         * The credentials accepted from other nodes. Without an {@code authorization} block, a node also links to nodes
+         * that have no credentials, even if its route URLs contain some.
          */
         List<Credentials> credentials() {
             if (!user.isEmpty() || !password.isEmpty()) {

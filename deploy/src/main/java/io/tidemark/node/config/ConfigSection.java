@@ -28,19 +28,23 @@ import java.util.regex.Pattern;
 final class ConfigSection<D> {
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?)(ns|us|µs|ms|s|m|h)");
 
-    /** What becomes of a key. */
+    /** How a key is treated. */
     enum Support {
         USED,
-        /** Known, harmless, of no effect: warned about. */
+        /** Known and harmless, but has no effect: causes a warning. */
         IGNORED,
-        /** Known, would change the meaning: refused. */
+        /** Known, but ignoring it would change the meaning of the configuration: causes an error. */
         REFUSED
     }
 
-    /** A key with its other names. {@code unit} and {@code fallback} are for the documentation. */
-    record Row<D>(Support support, List<String> names, String fallback, String sentence, BiConsumer<D, Cell> set) {}
+    /**
+     * A key with its aliases. {@code fallback} (the default) and {@code sentence} (the description) are for the
+     * documentation.
+     */
+    record Row<D>(
+            Support support, List<String> names, String defaultText, String description, BiConsumer<D, Cell> set) {}
 
-    /** A value being read: where it stands and who is told of mistakes. */
+    /** A value being read, with its position in the file and the collector for errors. */
     record Cell(Place place, String key, ConfigValue value, Problems problems) {
         String text() {
             if (value instanceof TextValue text) {
@@ -49,7 +53,7 @@ final class ConfigSection<D> {
             throw problems.wrongType(this, "string");
         }
 
-        /** A text, or anything else as it is written: names and passwords may look like numbers. */
+        /** A string, or any other scalar as it was written: names and passwords may look like numbers. */
         String word() {
             if (value instanceof NumberValue number) {
                 return number.written();
@@ -59,7 +63,10 @@ final class ConfigSection<D> {
             return value instanceof BoolValue bool ? bool.written() : text();
         }
 
-        /** A password or a token. An empty one would open the door: it comes from a template without its value. */
+        /**
+         * A password or a token. An empty one is rejected: it would disable authentication, and typically comes from a
+         * template with an unset value.
+         */
         String secret() {
             String secret = word();
             if (secret.isEmpty()) {
@@ -90,7 +97,7 @@ final class ConfigSection<D> {
             throw problems.wrongType(this, "bool");
         }
 
-        /** A size: a number with its suffix, or a text like {@code 10G} (powers of 1024). */
+        /** A size: a number with its suffix, or a string like {@code 10G} (powers of 1024). */
         long size() {
             if (value instanceof TextValue text) {
                 Matcher size = Pattern.compile("(-?[0-9]+)([kKmMgGtT]?)[bB]?").matcher(text.text());
@@ -151,7 +158,7 @@ final class ConfigSection<D> {
             throw problems.wrongType(this, "map[string]interface {}");
         }
 
-        /** Its elements, or itself as the only one. */
+        /** The elements of an array, or a list of just this value. */
         List<Cell> list() {
             if (value instanceof ListValue list) {
                 List<Cell> cells = new ArrayList<>();
@@ -178,12 +185,12 @@ final class ConfigSection<D> {
         }
     }
 
-    static <D> Row<D> used(String names, String fallback, String sentence, BiConsumer<D, Cell> set) {
-        return new Row<>(Support.USED, List.of(names.split("/")), fallback, sentence, set);
+    static <D> Row<D> used(String names, String defaultText, String description, BiConsumer<D, Cell> set) {
+        return new Row<>(Support.USED, List.of(names.split("/")), defaultText, description, set);
     }
 
-    static <D> Row<D> ignored(String names, String sentence) {
-        return new Row<>(Support.IGNORED, List.of(names.split("/")), "", sentence, (draft, cell) -> {});
+    static <D> Row<D> ignored(String names, String description) {
+        return new Row<>(Support.IGNORED, List.of(names.split("/")), "", description, (draft, cell) -> {});
     }
 
     static <D> Row<D> refused(String names) {
@@ -198,12 +205,12 @@ final class ConfigSection<D> {
         return rows;
     }
 
-    /** Gives every entry to its row. Mistakes are collected, all of them. */
+    /** Applies every entry through its row. Collects all errors instead of stopping at the first. */
     void read(Cell cell, D draft) {
         read(cell.map(), cell.problems(), draft);
     }
 
-    /** The same for a whole file. */
+    /** Like the method above, for a whole file. */
     void read(MapValue map, Problems problems, D draft) {
         for (Entry entry : map.entries().values()) {
             Row<D> row = byName.get(entry.key().toLowerCase(Locale.ROOT));
@@ -218,7 +225,7 @@ final class ConfigSection<D> {
                     try {
                         row.set().accept(draft, new Cell(entry.place(), entry.key(), entry.value(), problems));
                     } catch (Problems.Noted noted) {
-                        // The mistake stands in the list; the next key may have another.
+                        // The error is already recorded; go on to check the remaining keys.
                         continue;
                     }
                 }
@@ -232,7 +239,7 @@ final class ConfigSection<D> {
         }
     }
 
-    /** What is switched off needn't be supported. */
+    /** An unsupported feature may be set to false. */
     private static boolean isOff(ConfigValue value) {
         return value instanceof BoolValue bool && !bool.value();
     }

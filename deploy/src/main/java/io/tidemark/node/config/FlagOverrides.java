@@ -8,7 +8,7 @@ import io.tidemark.raft.ClusterSecret.Credentials;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** What the command line says: it wins over the file. */
+/** Applies the command-line flags, which override the configuration file. */
 final class FlagOverrides {
     private final CommandLine flags;
     private final Problems problems;
@@ -140,7 +140,7 @@ final class FlagOverrides {
         try {
             set.accept(value);
         } catch (Problems.Noted noted) {
-            // The mistake stands in the list; the next flag may have another.
+            // The error is already recorded; go on to check the remaining flags.
             return;
         }
     }

@@ -26,56 +26,69 @@ final class JetStreamKeys {
                         used(
                                 "enabled/enable",
                                 "true",
-                                "Whether the store is on.",
+                                "Whether JetStream is enabled.",
                                 (draft, value) -> draft.enabled = value.flag()),
                         used(
                                 "store_dir/store/storedir",
                                 "a directory for temporary files",
-                                "Where data lies, under jetstream.",
+                                "Data directory. The node stores its data in the subdirectory `jetstream`.",
                                 (draft, value) -> draft.storeDirectory = Path.of(value.text())),
                         used(
                                 "max_memory_store/max_mem_store/max_mem",
                                 "75 % of memory",
-                                "Bytes of all memory streams: for reservations (`max_bytes`) where it is set, for"
-                                        + " messages always.",
+                                "Maximum total bytes of the memory streams on this node. Always limits"
+                                        + " stored messages; if set explicitly, also limits the streams' reservations"
+                                        + " (`max_bytes`).",
                                 (draft, value) -> draft.maxMemory = value.size()),
                         used(
                                 "max_file_store/max_file",
                                 "75 % of free disk",
-                                "Bytes of all file streams, likewise.",
+                                "Maximum total bytes of the file streams on this node; applied like"
+                                        + " `max_memory_store`.",
                                 (draft, value) -> draft.maxFile = value.size()),
                         used(
                                 "strict",
                                 "true",
-                                "Refuse unknown fields in requests.",
+                                "Reject API requests that contain unknown fields.",
                                 (draft, value) -> draft.strict = value.flag()),
-                        used("limits", "", "Limits of assets.", (draft, value) -> limits().read(value, draft)),
-                        used("domain", "", "Name of the store: its API is at `$JS.NAME.API`, too.", (draft, value) -> {
-                            draft.domain = value.word();
-                            if (draft.domain.matches(".*[.*>\\s].*")) {
-                                throw new ConfigException("invalid domain name: may not contain ., * or >");
-                            }
-                        }),
+                        used(
+                                "limits",
+                                "",
+                                "Limits for stream and consumer settings: see `jetstream.limits`.",
+                                (draft, value) -> limits().read(value, draft)),
+                        used(
+                                "domain",
+                                "",
+                                "JetStream domain. The API is then also served at `$JS.NAME.API`, with the"
+                                        + " domain as `NAME`.",
+                                (draft, value) -> {
+                                    draft.domain = value.word();
+                                    if (draft.domain.matches(".*[.*>\\s].*")) {
+                                        throw new ConfigException("invalid domain name: may not contain ., * or >");
+                                    }
+                                }),
                         used(
                                 "unique_tag",
                                 "",
-                                "What a server's tag begins with (`az:`) that no two replicas of a stream have in"
-                                        + " common.",
+                                "Tag prefix, such as `az:`. The replicas of a stream are placed on nodes"
+                                        + " that have different tags with this prefix.",
                                 (draft, value) -> draft.uniqueTag = value.word().toLowerCase(Locale.ROOT)),
                         used(
                                 "max_buffered_msgs",
                                 "publishers are slowed down",
-                                "With so many messages on their way from this node to a stream, more are refused (429).",
+                                "Maximum number of messages in flight from this node to one stream. Further"
+                                        + " publishes are rejected with status 429.",
                                 (draft, value) -> draft.maxBufferedMessages = value.count()),
                         used(
                                 "max_buffered_size",
                                 "publishers are slowed down",
-                                "The same in bytes.",
+                                "Like `max_buffered_msgs`, in bytes.",
                                 (draft, value) -> draft.maxBufferedBytes = value.size()),
                         used(
                                 "request_queue_limit",
                                 "unlimited",
-                                "With so many API requests unanswered on this node, more are refused (10008).",
+                                "Maximum number of unanswered API requests on this node. Further requests"
+                                        + " are rejected with error 10008.",
                                 (draft, value) -> draft.maxRequests = value.count()),
                         ignored("sync_interval/sync", ""),
                         ignored("max_outstanding_catchup", ""),
@@ -99,17 +112,18 @@ final class JetStreamKeys {
                         used(
                                 "max_ack_pending",
                                 "unlimited",
-                                "Cap of consumers.",
+                                "Highest `max_ack_pending` that a consumer may set.",
                                 (draft, value) -> draft.maxAckPending = value.count()),
                         used(
                                 "max_request_batch",
                                 "unlimited",
-                                "Cap of a pull.",
+                                "Highest `max_batch` (messages per pull request) that a consumer may set;"
+                                        + " also its default.",
                                 (draft, value) -> draft.maxRequestBatch = value.count()),
                         used(
                                 "duplicate_window",
                                 "unlimited",
-                                "Cap of streams.",
+                                "Longest `duplicate_window` that a stream may set.",
                                 (draft, value) -> draft.duplicateWindow = value.duration()),
                         ignored("max_ha_assets", ""),
                         ignored("batch", "")));
@@ -125,7 +139,7 @@ final class JetStreamKeys {
         }
     }
 
-    /** A store that is told to be on or off in one word. */
+    /** Parses the short form: a boolean, {@code enabled} or {@code disabled}. */
     static boolean isEnabled(Cell cell) {
         if (cell.value() instanceof BoolValue bool) {
             return bool.value();

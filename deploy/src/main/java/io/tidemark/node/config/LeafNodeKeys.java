@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code leafnodes} block: servers that link themselves to this one, and those that this one links itself to. */
+/** The {@code leafnodes} block: the listener for incoming leaf nodes, and the hubs to which this node connects. */
 final class LeafNodeKeys {
     private LeafNodeKeys() {}
 
-    /** What the block says. */
+    /** The values read from the block. */
     static final class LeafNodesDraft {
         Listen listen = new Listen("0.0.0.0", 0);
         String advertise = "";
@@ -68,34 +68,39 @@ final class LeafNodeKeys {
                         used(
                                 "listen",
                                 "off",
-                                "Host and port for leaf nodes.",
+                                "Host and port for incoming leaf node connections.",
                                 (draft, value) -> draft.listen = Addresses.read(value, draft.listen.host())),
                         used(
                                 "host/net",
                                 "0.0.0.0",
-                                "Host for them.",
+                                "Host for incoming leaf node connections.",
                                 (draft, value) -> draft.listen = new Listen(value.text(), draft.listen.port())),
                         used(
                                 "port",
                                 "off",
-                                "Port for them; -1 takes a free one.",
+                                "Port for incoming leaf node connections; -1 selects a free port.",
                                 (draft, value) -> draft.listen = new Listen(draft.listen.host(), value.count())),
                         used(
                                 "advertise/leafnode_advertise",
                                 "",
-                                "host:port told to them.",
+                                "Address (`host:port`) advertised to leaf nodes.",
                                 (draft, value) -> draft.advertise = value.word()),
-                        used("tls", "", "As the top level's.", (draft, value) -> draft.tls = TlsKeys.read(value)),
+                        used(
+                                "tls",
+                                "",
+                                "Same keys as the top-level `tls` block.",
+                                (draft, value) -> draft.tls = TlsKeys.read(value)),
                         used(
                                 "authorization",
                                 "as clients",
-                                "Who may link itself: `user` and `password`, or `users`, each with its `account`.",
+                                "Credentials for incoming leaf nodes: `user` and `password`, or a list of"
+                                        + " `users`, each with its `account`.",
                                 LeafNodeKeys::authorize),
                         used(
                                 "remotes",
                                 "",
-                                "Hubs that this node links itself to: `{ url: nats-leaf://hub:7422, account: …,"
-                                        + " credentials: … }`.",
+                                "Hubs to which this node connects as a leaf node: `{ url:"
+                                        + " nats-leaf://hub:7422, account: …, credentials: … }`.",
                                 (draft, value) -> value.list().forEach(cell -> RemoteKeys.read(cell, draft))),
                         ignored("no_advertise", ""),
                         ignored("compression", ""),

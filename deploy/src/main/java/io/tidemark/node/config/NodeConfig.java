@@ -18,12 +18,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a node was told, from the file and the command line.
+ * A node's complete configuration, from the file and the command line.
  *
- * @param serverName empty where none was given
- * @param monitor null where monitoring is off
- * @param cluster null for a node on its own
- * @param warnings what was accepted and has no effect; logged at start
+ * @param serverName empty if none was given
+ * @param monitor null if monitoring is off
+ * @param cluster null for a standalone node
+ * @param warnings about settings that were accepted but have no effect; logged at startup
  */
 public record NodeConfig(
         String serverName,
@@ -47,7 +47,7 @@ public record NodeConfig(
         warnings = List.copyOf(warnings);
     }
 
-    /** Where to listen; port -1 means a free one. */
+    /** A listen address; port -1 selects a free port. */
     public record Listen(String host, int port) {
         @Override
         public String toString() {
@@ -56,19 +56,19 @@ public record NodeConfig(
     }
 
     /**
-     * TLS.
+     * The TLS settings for clients and monitoring.
      *
-     * @param tls null where it is off
-     * @param allowPlain clients may do without
-     * @param monitor monitoring is over TLS, too
+     * @param tls null if TLS is off
+     * @param allowPlain whether clients may also connect without TLS
+     * @param monitor whether monitoring uses TLS too
      */
     public record Encryption(@Nullable TlsSettings tls, boolean allowPlain, boolean monitor) {}
 
     /**
      * The listener for WebSocket clients.
      *
-     * @param tls null where it does without
-     * @param users who may come in there
+     * @param tls null if TLS is off
+     * @param users the credentials specific to this listener
      */
     public record WebSocket(
             Listen listen,
@@ -78,14 +78,14 @@ public record NodeConfig(
             ListenerUsers users) {}
 
     /**
-     * Leaf nodes, and hubs.
+     * The settings for incoming leaf nodes and for connections to hubs.
      *
-     * @param listen where leaf nodes come in; null where they don't
-     * @param tls null where it does without
-     * @param users who may come in there; empty: who may come in as a client
-     * @param account of those who need no credentials; empty for the default one
-     * @param remotes the hubs that this node links itself to
-     * @param hubFiles what the remotes' {@code tls} blocks name
+     * @param listen the leaf node listener; null if there is none
+     * @param tls null if TLS is off
+     * @param users the users that may connect as leaf nodes; if empty, leaf nodes authenticate like clients
+     * @param account the account of leaf nodes that need no credentials; empty for the default account
+     * @param remotes the hubs to which this node connects
+     * @param hubFiles the files named in the remotes' {@code tls} blocks
      */
     public record LeafNodes(
             @Nullable Listen listen,
@@ -102,30 +102,30 @@ public record NodeConfig(
         }
     }
 
-    /** Where a remote's certificates are; null for what it doesn't name. */
+    /** The TLS files of a remote; each is null if it isn't configured. */
     public record HubFiles(
             @Nullable Path authorities,
             @Nullable Path certificate,
             @Nullable Path key) {}
 
     /**
-     * Who may come in by one listener, where that isn't the same as by the others; texts are empty where it is.
+     * Credentials that apply to one listener only. All are empty if the listener uses the general settings.
      *
-     * @param noAuthUser one of the configured users: whoever shows no credentials
+     * @param noAuthUser the configured user assigned to clients that present no credentials
      */
     public record ListenerUsers(String user, String password, String token, String noAuthUser) {
-        public boolean areOthers() {
+        public boolean overridesDefaults() {
             return !user.isEmpty() || !token.isEmpty() || !noAuthUser.isEmpty();
         }
 
         /** Without secrets. */
         @Override
         public String toString() {
-            return "DoorUsers[user=" + user + ", noAuthUser=" + noAuthUser + "]";
+            return "ListenerUsers[user=" + user + ", noAuthUser=" + noAuthUser + "]";
         }
     }
 
-    /** What is logged, and where to: standard error where {@code file} is null. */
+    /** The log settings. The log goes to standard error if {@code file} is null. */
     public record Logging(
             boolean debug,
             boolean trace,
@@ -133,14 +133,17 @@ public record NodeConfig(
             boolean utc,
             @Nullable Path file) {}
 
-    /** Files that the node writes for others. {@code digest} is that of the configuration file, empty without one. */
+    /**
+     * The configuration file, and the files that the node writes for other programs. {@code digest} is that of the
+     * configuration file; empty if there is none.
+     */
     public record Files(
             @Nullable Path config,
             String digest,
             @Nullable Path pid,
             @Nullable Path portsDirectory) {}
 
-    /** Limits of client connections; sizes in bytes, -1 or 0 means unlimited where nats-server has it so. */
+    /** Limits of client connections. Sizes are in bytes; -1 or 0 means unlimited if it does in nats-server. */
     public record Limits(
             int maxControlLine,
             int maxPayload,
@@ -155,15 +158,15 @@ public record NodeConfig(
             Duration lameDuckGrace) {}
 
     /**
-     * Who may connect.
+     * The authentication settings and the accounts.
      *
-     * @param token empty where none is asked for
-     * @param users of the accounts and of the authorization block
-     * @param noAuthUser empty where there is none
+     * @param token empty if no token is required
+     * @param users the users of all accounts and of the authorization block
+     * @param noAuthUser empty if there is none
      * @param systemAccount the name of the system account
-     * @param given there is an authorization block
-     * @param imports between accounts
-     * @param callout null where nobody is asked who may come in
+     * @param given whether there is an authorization block
+     * @param imports the imports between accounts
+     * @param callout null if there is no auth callout
      */
     public record Authorization(
             Duration timeout,
@@ -180,19 +183,19 @@ public record NodeConfig(
             accounts = List.copyOf(accounts);
         }
 
-        /** The accounts that may have streams; the global one where none is configured. */
+        /** The accounts that may have streams; the global account if no accounts are configured. */
         public List<Account> jetStreamAccounts() {
             return hasOnlyDefaultAccount()
                     ? List.of(new Account("$G", true, AccountCaps.UNLIMITED, ClientLimits.NONE, AccountOutline.EMPTY))
                     : accounts.stream().filter(Account::jetStream).toList();
         }
 
-        /** True where there is no account but the default one and the system account. */
+        /** True if the only accounts are the default account and the system account. */
         public boolean hasOnlyDefaultAccount() {
             return accounts.stream().allMatch(account -> account.name().equals(systemAccount));
         }
 
-        /** True where only the system account was given users: everybody else needs no credentials. */
+        /** True if only the system account has users, so that other clients need no credentials. */
         public boolean isDefaultAccountOpen() {
             return hasOnlyDefaultAccount()
                     && !given
@@ -208,11 +211,11 @@ public record NodeConfig(
     }
 
     /**
-     * A user.
+     * A configured user.
      *
-     * @param isKey the name is a public key, which signs instead of a password
+     * @param isKey whether the name is a public nkey; such a user authenticates by signature instead of by password
      * @param permissions null means everything is allowed
-     * @param connections by which types of connection it may come; empty means by all
+     * @param connections the allowed connection types; empty means all
      */
     public record User(
             String name,
@@ -233,12 +236,12 @@ public record NodeConfig(
     }
 
     /**
-     * Who signs accounts, which sign their users.
+     * The settings of operator mode, in which operators sign accounts and accounts sign users.
      *
      * @param tokens the operators' JWTs
-     * @param preloaded accounts' JWTs by public key
-     * @param pinnedAccounts whose users may come in; empty for all accounts'
-     * @param sentinel the JWT of whoever shows none; empty where one is needed
+     * @param preloaded account JWTs by public key
+     * @param pinnedAccounts the accounts whose users may connect; empty for all
+     * @param sentinel the JWT assigned to clients that present none; empty if a JWT is required
      */
     public record Operators(
             List<String> tokens,
@@ -259,30 +262,30 @@ public record NodeConfig(
         }
     }
 
-    /** Where accounts' JWTs are found, beside those of the configuration: {@code place} is a URL or a directory. */
+    /** The source of account JWTs other than the preloaded ones. {@code place} is a URL or a directory. */
     public record Resolver(Kind kind, String place, boolean allowDelete, DirectoryJwtResolver.Bounds bounds) {
         public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false, DirectoryJwtResolver.Bounds.NONE);
 
-        /** The ways to find them. */
+        /** The resolver type. */
         public enum Kind {
             MEMORY,
             URL,
             DIRECTORY,
-            /** A directory with the tokens that were needed, fetched from nodes that have all. */
+            /** A directory that caches JWTs on demand, fetched from nodes with a full resolver. */
             CACHE
         }
     }
 
-    /** An account with its own subjects. */
+    /** A configured account, which has its own subject namespace. */
     public record Account(
             String name, boolean jetStream, AccountCaps limits, ClientLimits connections, AccountOutline outline) {}
 
     /**
-     * What a user may do.
+     * A user's permissions.
      *
-     * @param publish null means everything
-     * @param subscribe null means everything
-     * @param responses null where replies need a permission like any message
+     * @param publish null means everything is allowed
+     * @param subscribe null means everything is allowed
+     * @param responses null if replies need a publish permission like any other message
      */
     public record Permissions(
             @Nullable SubjectPermission publish,
@@ -301,16 +304,17 @@ public record NodeConfig(
     public record Responses(int max, Duration expires) {}
 
     /**
-     * The store.
+     * The JetStream settings.
      *
-     * @param maxMemory bytes for memory streams, -1 where not configured
-     * @param maxFile bytes for file streams, -1 where not configured
-     * @param domain its name; empty for none
-     * @param temporaryStore true where the directory is the default one of nats-server
-     * @param tags of this node, by which streams are placed; in small letters
-     * @param uniqueTag what a tag begins with that no two replicas of a stream have in common; empty for none
-     * @param maxBufferedMessages on their way to one stream, like {@code maxBufferedBytes}; 0 where not configured
-     * @param maxRequests to the API that are unanswered; 0 where not configured
+     * @param maxMemory bytes for memory streams; -1 if not configured
+     * @param maxFile bytes for file streams; -1 if not configured
+     * @param domain the JetStream domain; empty for none
+     * @param temporaryStore true if the directory is nats-server's default, under the temporary directory
+     * @param tags this node's placement tags, in lower case
+     * @param uniqueTag a tag prefix: no two replicas of a stream may share a tag that starts with it; empty for none
+     * @param maxBufferedMessages the limit of messages in flight to one stream, as {@code maxBufferedBytes} is of
+     *     bytes; 0 if not configured
+     * @param maxRequests the limit of unanswered API requests; 0 if not configured
      */
     public record JetStream(
             boolean enabled,
@@ -334,14 +338,14 @@ public record NodeConfig(
     }
 
     /**
-     * The cluster.
+     * The cluster settings.
      *
      * @param routes host:port of other nodes' route listeners
-     * @param advertise host:port that others reach the route listener at; empty for the listen address
-     * @param raftPort 0 means the route port + 1000, or a drawn one where that is random
-     * @param initialMembers names of the nodes that found the cluster; empty: as many as the routes name
-     * @param tls for links between nodes; null: in the clear
-     * @param credentials what another node may prove that it knows, one of them
+     * @param advertise host:port at which other nodes reach the route listener; empty for the listen address
+     * @param raftPort 0 means the route port + 1000, or a random port if the route port is random
+     * @param initialMembers names of the nodes that bootstrap the cluster; if empty, as many nodes as the routes list
+     * @param tls for links between nodes; null if they are unencrypted
+     * @param credentials the accepted credentials; another node must prove that it knows one of them
      */
     public record Cluster(
             String name,
@@ -359,7 +363,7 @@ public record NodeConfig(
             credentials = List.copyOf(credentials);
         }
 
-        /** Whether any node that knows the cluster's name is let in, from other machines too. */
+        /** Whether any node that knows the cluster name can connect, even from another machine. */
         public boolean isOpen() {
             return tls == null
                     && credentials.contains(Credentials.NONE)
@@ -375,15 +379,15 @@ public record NodeConfig(
         }
     }
 
-    /** What holds where nothing is said. */
+    /** The defaults for settings that aren't given. */
     public enum Defaults {
-        /** As nats-server: the store is off. */
+        /** As in nats-server: JetStream is disabled. */
         ORIGINAL,
-        /** The store is on, in {@code tidemark-data} below the working directory. */
+        /** JetStream is enabled, and stores in {@code tidemark-data} under the working directory. */
         STORE
     }
 
-    /** Parses what {@link CommandLine} and the file say; see {@link NodeConfigReader}. */
+    /** Builds the configuration from the {@link CommandLine} and the file; see {@link NodeConfigReader}. */
     public static NodeConfig read(CommandLine commandLine, Map<String, String> environment, Defaults defaults) {
         return NodeConfigReader.read(commandLine, environment::get, defaults);
     }

@@ -106,7 +106,10 @@ final class NodeConfigReader {
                 warnings);
     }
 
-    /** Zero means the default, as with nats-server; a payload without a limit of its own has that of what may wait. */
+    /**
+     * Zero means the default, as in nats-server. A negative {@code max_payload} means {@code max_pending}, up to that
+     * key's default.
+     */
     private NodeConfig.Limits limits() {
         long maxPending = draft.maxPending > 0 ? draft.maxPending : ConfigDraft.MAX_PENDING;
         long maxPayload = draft.maxPayload < 0 ? Math.min(maxPending, ConfigDraft.MAX_PENDING) : draft.maxPayload;
@@ -149,7 +152,7 @@ final class NodeConfigReader {
                 draft.callout);
     }
 
-    /** Where the file names none, the operator may. */
+    /** If the file names no system account, the operator JWT may. */
     private String systemAccount() {
         return draft.systemAccountGiven || draft.operators.isEmpty()
                 ? draft.systemAccount

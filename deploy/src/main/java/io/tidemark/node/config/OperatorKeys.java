@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The keys of operator mode: who signs accounts, and where their JWTs are. */
+/** The keys of operator mode: the trusted operators, and the resolver for account JWTs. */
 final class OperatorKeys {
     private static final Pattern URL = Pattern.compile("URL\\((.*)\\)", Pattern.CASE_INSENSITIVE);
 
@@ -128,7 +128,7 @@ final class OperatorKeys {
     }
 
     static String sentinel(Cell cell) {
-        if (!JwtAuthenticator.isForAnybody(cell.word())) {
+        if (!JwtAuthenticator.mayBeBearer(cell.word())) {
             throw cell.problems().at(cell.place(), "default sentinel must be the JWT of a bearer");
         }
         return cell.word();

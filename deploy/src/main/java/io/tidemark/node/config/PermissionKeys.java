@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a user may publish, subscribe to, and answer. */
+/** A {@code permissions} block: a user's publish, subscribe and response permissions. */
 final class PermissionKeys {
     private static final Responses DEFAULT_RESPONSES = new Responses(1, Duration.ofMinutes(2));
 
@@ -62,7 +62,7 @@ final class PermissionKeys {
                 .read(cell, draft);
         SubjectPermission publish = draft.publish;
         if (draft.responses != null && (publish == null || publish.allow() == null)) {
-            // A user who may answer publishes nothing else, unless it is allowed by name.
+            // With allow_responses, a user may publish nothing else unless it is explicitly allowed.
             draft.publish = new SubjectPermission(List.of(), publish == null ? List.of() : publish.deny());
         }
         return new Permissions(draft.publish, draft.subscribe, draft.responses);

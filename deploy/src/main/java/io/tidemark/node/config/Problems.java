@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The mistakes and the warnings of one file, in order. */
+/** Collects the errors and warnings of one configuration file, in order. */
 final class Problems {
-    /** Ends the reading of one key whose mistake is in the list. */
+    /** Aborts the reading of a key whose error has been recorded. */
     static final class Noted extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,7 @@ final class Problems {
     private final List<String> mistakes = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** {@code variables} are the keys that are referred to: no block needs to know them. */
+    /** {@code variables} are the keys that are referenced as variables; they aren't reported as unknown. */
     Problems(Set<String> variables) {
         this.variables = Set.copyOf(variables);
     }
@@ -34,7 +34,7 @@ final class Problems {
         mistakes.add(place + ": " + message);
     }
 
-    /** Notes the mistake; throw what it returns to leave the key. */
+    /** Records the error. Throw the returned exception to skip the rest of the key. */
     Noted at(Place place, String message) {
         add(place, message);
         return new Noted(message);
@@ -54,7 +54,7 @@ final class Problems {
         return warnings;
     }
 
-    /** Throws {@link ConfigException} with all mistakes, a line each, where there are any. */
+    /** If there are errors, throws a {@link ConfigException} that lists all of them, one per line. */
     void check() {
         if (!mistakes.isEmpty()) {
             throw new ConfigException(String.join("\n", mistakes) + "\n");

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** The keys of the top level: listeners, the log, files, limits of connections; and the blocks below it. */
+/** The top-level keys: listeners, logging, files, connection limits and the nested blocks. */
 final class ServerKeys {
     private ServerKeys() {}
 
@@ -31,12 +31,12 @@ final class ServerKeys {
                         used(
                                 "port",
                                 "4222",
-                                "Port for clients; -1 takes a free one.",
+                                "Port for clients; -1 selects a free port.",
                                 (draft, value) -> draft.port = value.count()),
                         used(
                                 "server_name",
                                 "the server id",
-                                "The node's name; required in a cluster.",
+                                "Name of the node; required in a cluster with JetStream.",
                                 (draft, value) -> {
                                     draft.serverName = value.word();
                                     if (draft.serverName.indexOf(' ') >= 0) {
@@ -46,9 +46,9 @@ final class ServerKeys {
                         used(
                                 "client_advertise",
                                 "",
-                                "host:port told to clients.",
+                                "Address (`host:port`) advertised to clients.",
                                 (draft, value) -> draft.clientAdvertise = value.word()),
-                        used("http", "off", "Host and port for monitoring.", (draft, value) -> {
+                        used("http", "off", "Host and port of the HTTP monitoring endpoints.", (draft, value) -> {
                             Listen listen = Addresses.read(value, draft.host);
                             draft.monitorHost = listen.host();
                             draft.monitorPort = listen.port();
@@ -56,28 +56,33 @@ final class ServerKeys {
                         used(
                                 "http_port/monitor_port",
                                 "off",
-                                "Port for monitoring; -1 takes a free one.",
+                                "Port of the HTTP monitoring endpoints; -1 selects a free port.",
                                 (draft, value) -> draft.monitorPort = value.count()),
                         used(
                                 "http_base_path",
                                 "",
-                                "Path prefix of monitoring.",
+                                "Path prefix of the monitoring endpoints.",
                                 (draft, value) -> draft.monitorBasePath = value.text()),
                         used(
                                 "http_authorization",
                                 "none",
-                                "Who may read the monitoring pages: `{ user: …, password: … }` or `{ token: … }`.",
+                                "Credentials required by the monitoring endpoints: `{ user: …, password: …"
+                                        + " }` or `{ token: … }`.",
                                 (draft, value) -> draft.monitorUsers = AuthorizationKeys.monitoring(value)),
-                        used("https", "off", "The same over TLS, with the certificates of `tls`.", (draft, value) -> {
-                            Listen listen = Addresses.read(value, draft.host);
-                            draft.monitorHost = listen.host();
-                            draft.monitorPort = listen.port();
-                            draft.isMonitorEncrypted = true;
-                        }),
+                        used(
+                                "https",
+                                "off",
+                                "Host and port for monitoring over HTTPS, with the certificates of the `tls` block.",
+                                (draft, value) -> {
+                                    Listen listen = Addresses.read(value, draft.host);
+                                    draft.monitorHost = listen.host();
+                                    draft.monitorPort = listen.port();
+                                    draft.isMonitorEncrypted = true;
+                                }),
                         used(
                                 "https_port",
                                 "off",
-                                "Port for monitoring over TLS; -1 takes a free one.",
+                                "Port for monitoring over HTTPS; -1 selects a free port.",
                                 (draft, value) -> {
                                     draft.monitorPort = value.count();
                                     draft.isMonitorEncrypted = true;
@@ -87,12 +92,12 @@ final class ServerKeys {
                                 "false",
                                 "Log debugging information.",
                                 (draft, value) -> draft.debug = value.flag()),
-                        used("trace", "false", "Log the protocol.", (draft, value) -> draft.trace = value.flag()),
+                        used("trace", "false", "Log protocol traffic.", (draft, value) -> draft.trace = value.flag()),
                         used("logtime", "true", "Timestamp log lines.", (draft, value) -> draft.logTime = value.flag()),
                         used(
                                 "logtime_utc",
                                 "false",
-                                "Timestamps in UTC.",
+                                "Write log timestamps in UTC.",
                                 (draft, value) -> draft.logUtc = value.flag()),
                         used(
                                 "log_file/logfile",
@@ -107,38 +112,43 @@ final class ServerKeys {
                         used(
                                 "ports_file_dir",
                                 "",
-                                "Directory for the ports file.",
+                                "Directory for the ports file, which lists the node's listen addresses.",
                                 (draft, value) -> draft.portsDirectory = Path.of(value.text())),
                         used(
                                 "max_control_line",
                                 "4096",
-                                "Bytes of a control line.",
+                                "Maximum length of a protocol control line, in bytes.",
                                 (draft, value) -> draft.maxControlLine = (int) value.size()),
-                        used("max_payload", "1048576", "Bytes of a message, headers included.", (draft, value) -> {
-                            if (value.number() > Integer.MAX_VALUE) {
-                                throw value.problems().at(value.place(), "max_payload value is too big");
-                            }
-                            draft.maxPayload = value.count();
-                        }),
+                        used(
+                                "max_payload",
+                                "1048576",
+                                "Maximum size of a message in bytes, including headers.",
+                                (draft, value) -> {
+                                    if (value.number() > Integer.MAX_VALUE) {
+                                        throw value.problems().at(value.place(), "max_payload value is too big");
+                                    }
+                                    draft.maxPayload = value.count();
+                                }),
                         used(
                                 "max_pending",
                                 "67108864",
-                                "Bytes buffered for a client.",
+                                "Maximum outbound bytes buffered for one client.",
                                 (draft, value) -> draft.maxPending = value.number()),
                         used(
                                 "max_connections/max_conn",
                                 "65536",
-                                "Client connections.",
+                                "Maximum number of client connections.",
                                 (draft, value) -> draft.maxConnections = value.count()),
                         used(
                                 "max_subscriptions/max_subs",
                                 "0",
-                                "Subscriptions of a connection; 0 means unlimited.",
+                                "Maximum number of subscriptions per connection; 0 means unlimited.",
                                 (draft, value) -> draft.maxSubscriptions = Math.max(0, value.count())),
                         used(
                                 "max_sub_tokens",
                                 "0",
-                                "Tokens of a subscription's subject; 0 means unlimited.",
+                                "Maximum number of tokens in a subscription's subject, from 1 to 255;"
+                                        + " unlimited if not set.",
                                 (draft, value) -> {
                                     long tokens = value.number();
                                     if (tokens > 255) {
@@ -152,22 +162,22 @@ final class ServerKeys {
                         used(
                                 "ping_interval",
                                 "2m",
-                                "Time between pings.",
+                                "Interval between pings to a client.",
                                 (draft, value) -> draft.pingInterval = value.duration()),
                         used(
                                 "ping_max",
                                 "2",
-                                "Unanswered pings before a connection is stale.",
+                                "Number of unanswered pings after which a connection is closed as stale.",
                                 (draft, value) -> draft.pingMax = value.count()),
                         used(
                                 "write_deadline",
                                 "10s",
-                                "Time for a blocked write.",
+                                "Timeout for a blocked write to a client.",
                                 (draft, value) -> draft.writeDeadline = value.duration()),
                         used(
                                 "lame_duck_duration",
                                 "2m",
-                                "Time over which lame duck mode closes clients.",
+                                "Period over which lame duck mode closes client connections; at least 30s.",
                                 (draft, value) -> {
                                     Duration duration = goDuration(value);
                                     if (duration.compareTo(Duration.ofSeconds(30)) < 0) {
@@ -182,21 +192,25 @@ final class ServerKeys {
                         used(
                                 "lame_duck_grace_period",
                                 "10s",
-                                "Time before lame duck mode closes the first client.",
+                                "Delay before lame duck mode closes the first client connection.",
                                 (draft, value) -> draft.lameDuckGrace = goDuration(value)),
-                        used("authorization", "none", "Who may connect.", (draft, value) -> {
-                            draft.authorizationGiven = true;
-                            AuthorizationKeys.block().read(value, draft);
-                        }),
+                        used(
+                                "authorization",
+                                "none",
+                                "Client authentication: see the `authorization` block.",
+                                (draft, value) -> {
+                                    draft.authorizationGiven = true;
+                                    AuthorizationKeys.block().read(value, draft);
+                                }),
                         used(
                                 "accounts",
                                 "$G",
-                                "Accounts, each with its own subjects.",
+                                "Accounts by name, each with its own subject namespace: see the `accounts` block.",
                                 (draft, value) -> AccountKeys.read(draft, value)),
                         used(
                                 "no_auth_user",
                                 "",
-                                "User of connections without credentials.",
+                                "Configured user assigned to clients that present no credentials.",
                                 (draft, value) -> draft.noAuthUser = value.word()),
                         used("system_account/system", "$SYS", "Name of the system account.", (draft, value) -> {
                             draft.systemAccount = value.word();
@@ -205,73 +219,78 @@ final class ServerKeys {
                         used(
                                 "tls",
                                 "off",
-                                "TLS for clients.",
+                                "TLS for client connections: see the `tls` block.",
                                 (draft, value) -> TlsKeys.block().read(value, draft.tls())),
                         used(
                                 "allow_non_tls",
                                 "false",
-                                "Clients may do without TLS.",
+                                "Also accept clients without TLS when `tls` is configured.",
                                 (draft, value) -> draft.allowNonTls = value.flag()),
-                        used("websocket/ws", "off", "WebSocket for clients.", (draft, value) -> {
-                            draft.webSocket = new WebSocketDraft();
-                            WebSocketKeys.block().read(value, draft.webSocket);
-                        }),
+                        used(
+                                "websocket/ws",
+                                "off",
+                                "Listener for WebSocket clients: see the `websocket` block.",
+                                (draft, value) -> {
+                                    draft.webSocket = new WebSocketDraft();
+                                    WebSocketKeys.block().read(value, draft.webSocket);
+                                }),
                         used(
                                 "operator/operators",
                                 "",
-                                "Who signs accounts: its JWT, or the file that holds it.",
+                                "Trusted operators, each given as a JWT or as the path of a JWT file."
+                                        + " Enables operator mode.",
                                 (draft, value) ->
                                         value.list().forEach(cell -> draft.operators.add(OperatorKeys.token(cell)))),
                         used(
                                 "resolver",
                                 "MEMORY",
-                                "Where accounts' JWTs are: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
+                                "Source of account JWTs: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
                                 (draft, value) -> draft.resolver = OperatorKeys.resolver(value)),
                         used(
                                 "resolver_preload",
                                 "",
-                                "Accounts' JWTs by public key.",
+                                "Account JWTs to preload, keyed by the account's public key.",
                                 (draft, value) -> draft.preloaded = OperatorKeys.preloaded(value)),
                         used(
                                 "resolver_pinned_accounts",
                                 "all",
-                                "Public keys of the accounts whose users this node lets in, beside the system"
-                                        + " account's.",
+                                "Public keys of the accounts whose users may connect to this node. The"
+                                        + " system account is always allowed.",
                                 (draft, value) -> draft.pinnedAccounts = OperatorKeys.accounts(value)),
                         used(
                                 "default_sentinel",
                                 "",
-                                "The JWT of a user that clients without one are: a bearer.",
+                                "Bearer user JWT for clients that present no JWT.",
                                 (draft, value) -> draft.sentinel = OperatorKeys.sentinel(value)),
                         used(
                                 "mappings/maps",
                                 "",
-                                "As those of `accounts`, for the default account.",
+                                "Subject mappings of the default account; same format as in `accounts`.",
                                 (draft, value) -> draft.mappings = SharingKeys.mappings(value)),
                         used(
                                 "jetstream",
                                 "off",
-                                "The store.",
+                                "JetStream: `enabled`, `disabled`, or a `jetstream` block.",
                                 (draft, value) -> JetStreamKeys.read(draft.jetStream, value)),
                         used(
                                 "store_dir/storedir",
                                 "",
-                                "As jetstream.store_dir.",
+                                "Same as `jetstream.store_dir`; set only one of the two.",
                                 (draft, value) -> draft.topStoreDirectory = Path.of(value.text())),
                         used(
                                 "cluster",
                                 "off",
-                                "The cluster.",
+                                "Clustering: see the `cluster` block.",
                                 (draft, value) -> ClusterKeys.block().read(value, draft.cluster())),
                         used(
                                 "leafnodes/leaf",
                                 "off",
-                                "Other servers at the edge.",
+                                "Leaf node connections, incoming and outgoing: see the `leafnodes` block.",
                                 (draft, value) -> LeafNodeKeys.block().read(value, draft.leafNodes)),
                         used(
                                 "server_tags",
                                 "",
-                                "Words by which streams are placed: `nats stream add --tag`.",
+                                "This node's tags for stream placement (`nats stream add --tag`).",
                                 (draft, value) -> draft.jetStream.tags = value.list().stream()
                                         .map(tag -> tag.text().strip().toLowerCase(Locale.ROOT))
                                         .distinct()

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What accounts share: their {@code exports} and {@code imports}; and the {@code mappings} within them. */
+/** Parses an account's {@code exports}, {@code imports} and {@code mappings}. */
 final class SharingKeys {
     private SharingKeys() {}
 

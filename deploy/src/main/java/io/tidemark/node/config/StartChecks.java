@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Which parts of a configuration don't fit together. Those of {@link #start} nats-server makes at start only. */
+/** Validates combinations of settings. As in nats-server, the checks in {@link #start} are skipped by {@code -t}. */
 final class StartChecks {
     private StartChecks() {}
 
@@ -80,7 +80,7 @@ final class StartChecks {
         }
     }
 
-    /** With operators, their JWTs alone say who may connect: users and accounts of the file are refused. */
+    /** In operator mode only JWTs determine which users may connect, so users and accounts in the file are rejected. */
     private static void checkOperatorsDecide(ConfigDraft draft) {
         if (!draft.accounts.isEmpty()) {
             throw new ConfigException("operators do not allow Accounts to be configured directly");
@@ -114,7 +114,7 @@ final class StartChecks {
         }
     }
 
-    /** Operators' accounts are found when they are needed. */
+    /** Not checked in operator mode, in which accounts are resolved on demand. */
     private static void checkAccount(NodeConfig config, String account, String where) {
         NodeConfig.Authorization authorization = config.authorization();
         if (config.operators() == null

@@ -19,13 +19,13 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A {@code tls} block: that of a listener. */
+/** The {@code tls} block of a listener. */
 final class TlsKeys {
     private static final Duration AUTO_TIMEOUT = Duration.ofMillis(50);
 
     private TlsKeys() {}
 
-    /** What a block says, and the command line. */
+    /** The values read from the block and the command line. */
     static final class TlsDraft {
         @Nullable
         Path certificate;
@@ -43,12 +43,12 @@ final class TlsKeys {
         Duration timeout = Duration.ofSeconds(2);
 
         @Nullable
-        Duration patience = Duration.ZERO;
+        Duration handshakeFirstTimeout = Duration.ZERO;
 
         final List<String> cipherSuites = new ArrayList<>();
         Version minVersion = Version.TLS_1_2;
 
-        /** Throws {@link ConfigException} where a file isn't named. */
+        /** Throws {@link ConfigException} if the certificate or key file isn't configured. */
         TlsSettings settings() {
             List<Identity> identities = new ArrayList<>();
             if (certificate != null && key != null) {
@@ -60,7 +60,15 @@ final class TlsKeys {
             }
             identities.addAll(more);
             return new TlsSettings(
-                    identities, authorities, verify || map, map, pinned, timeout, patience, cipherSuites, minVersion);
+                    identities,
+                    authorities,
+                    verify || map,
+                    map,
+                    pinned,
+                    timeout,
+                    handshakeFirstTimeout,
+                    cipherSuites,
+                    minVersion);
         }
     }
 
@@ -71,59 +79,62 @@ final class TlsKeys {
                         used(
                                 "cert_file",
                                 "",
-                                "The node's certificate with its chain, PEM.",
+                                "PEM file with the node's certificate and its chain.",
                                 (draft, value) -> draft.certificate = Path.of(value.text())),
                         used(
                                 "key_file",
                                 "",
-                                "Its key, PEM; not encrypted.",
+                                "PEM file with the certificate's private key, unencrypted.",
                                 (draft, value) -> draft.key = Path.of(value.text())),
                         used(
                                 "ca_file",
                                 "those that Java trusts",
-                                "Who signs clients' certificates, PEM.",
+                                "PEM file with the CA certificates used to verify client certificates.",
                                 (draft, value) -> draft.authorities = Path.of(value.text())),
                         used(
                                 "certs",
                                 "",
-                                "More certificates, each with `cert_file` and `key_file`; a client gets the one for"
-                                        + " the name it asks for.",
+                                "Additional certificates, each with `cert_file` and `key_file`, selected by"
+                                        + " the server name that the client requests (SNI).",
                                 (draft, value) -> value.list().forEach(cell -> draft.more.add(identity(cell)))),
                         used(
                                 "verify",
                                 "false",
-                                "Clients must have a certificate.",
+                                "Require and verify a client certificate (mTLS).",
                                 (draft, value) -> draft.verify = value.flag()),
                         used(
                                 "verify_and_map",
                                 "false",
-                                "The same, and it names the user: by e-mail address, DNS name, URI or subject.",
+                                "Like `verify`, and map the certificate to a user by its e-mail address,"
+                                        + " DNS name, URI or subject.",
                                 (draft, value) -> draft.map = value.flag()),
                         used(
                                 "pinned_certs",
                                 "any",
-                                "SHA-256 of the public keys that clients may have, in hex.",
+                                "Accept only client certificates whose public key has one of these SHA-256"
+                                        + " hashes, in hex.",
                                 (draft, value) -> value.list().forEach(cell -> draft.pinned.add(fingerprint(cell)))),
                         used(
                                 "timeout",
                                 "2s",
-                                "Time for the handshake.",
+                                "Timeout for the TLS handshake.",
                                 (draft, value) -> draft.timeout = AuthorizationKeys.seconds(value)),
                         used(
                                 "handshake_first/first/immediate",
                                 "false",
-                                "Clients begin with the handshake, not with INFO; `auto` or a time: those that are"
-                                        + " silent so long get INFO.",
-                                (draft, value) -> draft.patience = patience(value)),
+                                "Perform the TLS handshake before sending INFO. With a duration or `auto`"
+                                        + " (50 ms), fall back to sending INFO first if the client hasn't started the"
+                                        + " handshake by then.",
+                                (draft, value) -> draft.handshakeFirstTimeout = handshakeFirstTimeout(value)),
                         used(
                                 "cipher_suites",
                                 "those of Java",
-                                "For TLS 1.2, in order of preference.",
+                                "Cipher suites for TLS 1.2, in order of preference.",
                                 (draft, value) -> value.list().forEach(cell -> draft.cipherSuites.add(suite(cell)))),
                         used(
                                 "min_version",
                                 "1.2",
-                                "`1.2` or `1.3`.",
+                                "Lowest accepted TLS version: `1.2` or `1.3`.",
                                 (draft, value) -> draft.minVersion = version(value)),
                         ignored("curve_preferences", ""),
                         ignored("connection_rate_limit", ""),
@@ -168,8 +179,11 @@ final class TlsKeys {
         return hex;
     }
 
-    /** See {@code TlsSettings#patience}. */
-    private static @Nullable Duration patience(Cell cell) {
+    /**
+     * Parses {@code handshake_first}: how long to wait for the client's TLS handshake before sending INFO. Zero means
+     * no wait, null no limit.
+     */
+    private static @Nullable Duration handshakeFirstTimeout(Cell cell) {
         if (cell.value() instanceof BoolValue bool) {
             return bool.value() ? null : Duration.ZERO;
         }

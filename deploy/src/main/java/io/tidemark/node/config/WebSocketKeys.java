@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketKeys {
     private WebSocketKeys() {}
 
-    /** What the block says. */
+    /** The values read from the block. */
     static final class WebSocketDraft {
         Listen listen = new Listen("0.0.0.0", 0);
         String advertise = "";
@@ -78,76 +78,90 @@ final class WebSocketKeys {
                         used(
                                 "host/net",
                                 "0.0.0.0",
-                                "Host for them.",
+                                "Host for WebSocket clients.",
                                 (draft, value) -> draft.listen = new Listen(value.text(), draft.listen.port())),
                         used(
                                 "port",
                                 "off",
-                                "Port for them; -1 takes a free one.",
+                                "Port for WebSocket clients; -1 selects a free port.",
                                 (draft, value) -> draft.listen = new Listen(draft.listen.host(), value.count())),
                         used(
                                 "advertise",
                                 "",
-                                "host:port told to these clients.",
+                                "Address (`host:port`) advertised to WebSocket clients.",
                                 (draft, value) -> draft.advertise = value.word()),
                         used(
                                 "no_tls",
                                 "false",
-                                "Needed to do without `tls`.",
+                                "Must be true to run the listener without a `tls` block.",
                                 (draft, value) -> draft.noTls = value.flag()),
                         used(
                                 "tls",
                                 "",
-                                "As the top level's; the handshake comes first.",
+                                "Same keys as the top-level `tls` block. The TLS handshake always comes first.",
                                 (draft, value) -> draft.tls = TlsKeys.read(value)),
                         used(
                                 "compress/compression",
                                 "false",
-                                "Compress messages for clients that can read it.",
+                                "Compress messages for clients that support compression.",
                                 (draft, value) -> draft.compression = value.flag()),
                         used(
                                 "same_origin",
                                 "false",
-                                "Refuse pages of other hosts.",
+                                "Reject requests whose Origin header doesn't match the requested host and port.",
                                 (draft, value) -> draft.sameOrigin = value.flag()),
                         used(
                                 "allowed_origins/allowed_origin/allow_origins/allow_origin/origins/origin",
                                 "all",
-                                "Pages that may connect: `scheme://host[:port]`.",
+                                "Origins from which browsers may connect, each as `scheme://host[:port]`.",
                                 (draft, value) -> value.list().forEach(cell -> draft.allowedOrigins.add(origin(cell)))),
                         used(
                                 "user_cookie",
                                 "",
-                                "The cookie that holds the user.",
+                                "Name of the cookie that holds the user name.",
                                 (draft, value) -> draft.userCookie = value.word()),
                         used(
                                 "pass_cookie",
                                 "",
-                                "… the password.",
+                                "Name of the cookie that holds the password.",
                                 (draft, value) -> draft.passwordCookie = value.word()),
-                        used("token_cookie", "", "… the token.", (draft, value) -> draft.tokenCookie = value.word()),
-                        used("jwt_cookie", "", "… the JWT.", (draft, value) -> draft.jwtCookie = value.word()),
-                        used("headers", "", "Headers of the answer to the handshake.", (draft, value) -> {
-                            for (Entry entry : value.map().entries().values()) {
-                                Cell cell = new Cell(entry.place(), entry.key(), entry.value(), value.problems());
-                                draft.headers.put(entry.key(), cell.word());
-                            }
-                        }),
+                        used(
+                                "token_cookie",
+                                "",
+                                "Name of the cookie that holds the token.",
+                                (draft, value) -> draft.tokenCookie = value.word()),
+                        used(
+                                "jwt_cookie",
+                                "",
+                                "Name of the cookie that holds the user JWT.",
+                                (draft, value) -> draft.jwtCookie = value.word()),
+                        used(
+                                "headers",
+                                "",
+                                "Extra HTTP headers for the response to the WebSocket handshake.",
+                                (draft, value) -> {
+                                    for (Entry entry : value.map().entries().values()) {
+                                        Cell cell =
+                                                new Cell(entry.place(), entry.key(), entry.value(), value.problems());
+                                        draft.headers.put(entry.key(), cell.word());
+                                    }
+                                }),
                         used(
                                 "handshake_timeout",
                                 "2s",
-                                "Time for the HTTP request.",
+                                "Timeout for the client's HTTP upgrade request.",
                                 (draft, value) -> draft.handshakeTimeout = AuthorizationKeys.seconds(value)),
                         ignored("ping_interval", ""),
                         used(
                                 "authorization/authentication",
                                 "as others",
-                                "`user` and `password`, or a `token`, for these clients alone; their `timeout`.",
+                                "Authentication for WebSocket clients only: `user` and `password`, or"
+                                        + " `token`, and a `timeout`.",
                                 (draft, value) -> authorization().read(value, draft)),
                         used(
                                 "no_auth_user",
                                 "",
-                                "The user that these clients are without credentials.",
+                                "Configured user assigned to WebSocket clients that present no credentials.",
                                 (draft, value) -> draft.noAuthUser = value.word())));
     }
 

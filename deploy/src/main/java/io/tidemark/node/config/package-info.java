@@ -1,7 +1,8 @@
 /**
- * What a node is told: the configuration file's grammar ({@link io.tidemark.node.config.syntax.ConfigFile}), the command line
- * ({@link io.tidemark.node.config.CommandLine}) and the {@link io.tidemark.node.config.NodeConfig} that both become. Read
- * once at start; each module gets its own small record of it.
+ * A node's configuration: the keys of the configuration file, the command line ({@link
+ * io.tidemark.node.config.CommandLine}) and the {@link io.tidemark.node.config.NodeConfig} built from both. The file's
+ * grammar is in {@code syntax} ({@link io.tidemark.node.config.syntax.ConfigFile}). The configuration is read at
+ * startup and on reload; each module gets its own small record of settings.
  */
 @NullMarked
 package io.tidemark.node.config;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Accounts and what goes through them: {@code /accountz} and {@code /accstatz}. */
+/** The endpoints for accounts and their traffic: {@code /accountz} and {@code /accstatz}. */
 public final class AccountEndpoints {
     private final Supplier<NodeConfig> config;
     private final NodeFacts facts;
@@ -35,7 +35,7 @@ public final class AccountEndpoints {
         this.access = access;
     }
 
-    /** The accounts of the configuration, the signed ones that were read, and those that clients are or were in. */
+    /** The configured accounts, the JWT accounts loaded so far, and every account that has or had clients. */
     private Map<String, Use> accounts() {
         Map<String, Use> all = new TreeMap<>(use.now());
         all.putIfAbsent("$G", Use.NONE);
@@ -98,7 +98,7 @@ public final class AccountEndpoints {
 
     private void detail(Json json, String account, Use use) {
         AccountOutline outline = outline(account);
-        AccountOutline.Token token = outline.token();
+        AccountOutline.JwtView token = outline.token();
         boolean hasJetStream = config.get().jetStream().enabled() && mayStore(account);
         json.text("account_name", account)
                 .text("update_time", facts.startedAt().toString())
@@ -152,7 +152,7 @@ public final class AccountEndpoints {
                 .flag("tracking", false);
     }
 
-    private static void token(Json json, AccountOutline.Token token) {
+    private static void token(Json json, AccountOutline.JwtView token) {
         JsonObject nats = token.claims().object("nats");
         JsonObject revocations = nats.object("revocations");
         Map<String, String> revoked = new TreeMap<>();
@@ -188,7 +188,7 @@ public final class AccountEndpoints {
                 .objects("account_statz", accounts, (row, entry) -> counts(row, entry.getKey(), entry.getValue()));
     }
 
-    /** Connections and traffic of an account, also within events. */
+    /** Writes an account's connection and traffic counts. Also used in events. */
     public static void counts(Json json, String account, Use use) {
         json.text("acc", account)
                 .text("name", account)

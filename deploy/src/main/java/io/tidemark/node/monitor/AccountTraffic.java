@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Connections and traffic by account. What went through closed connections is added up as they close; the open ones are read
- * when somebody asks. Any thread.
+ * Counts connections and traffic per account. The traffic of a connection is accumulated when it closes; open
+ * connections are read on demand. Any thread.
  */
 public final class AccountTraffic {
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -26,7 +26,7 @@ public final class AccountTraffic {
         this.sessions = sessions;
     }
 
-    /** One account's; the connections and subscriptions are the open ones. */
+    /** One account's counts. Connections and subscriptions are those currently open. */
     public record Use(int connections, int leafs, int subscriptions, Traffic traffic, long slowConsumers) {
         static final Use NONE = new Use(0, 0, 0, new Traffic(0, 0, 0, 0, 0), 0);
 
@@ -46,7 +46,7 @@ public final class AccountTraffic {
         }
     }
 
-    /** A connection has closed. */
+    /** Adds the traffic of a closed connection. */
     public void ended(SessionInfo closed) {
         int slow = closed.reason().startsWith("Slow Consumer") ? 1 : 0;
         ended.merge(closed.account(), new Use(0, 0, 0, closed.traffic(), slow), Use::plus);
@@ -57,7 +57,7 @@ public final class AccountTraffic {
         return ended.containsKey(account);
     }
 
-    /** Now: all accounts that clients are or were in. */
+    /** The current counts of all accounts that have or had clients. */
     public Map<String, Use> now() {
         Map<String, Use> all = new TreeMap<>(ended);
         Collection<SessionInfo> open = sessions.open();
@@ -71,7 +71,7 @@ public final class AccountTraffic {
         return all;
     }
 
-    /** As of the last second: for events, of which there may be thousands at once. */
+    /** Counts that may be up to a second old. For events, of which there may be thousands at once. */
     public synchronized Use recent(String account) {
         long now = System.nanoTime();
         if (last.isEmpty() || now - lastAtNanos > RECENT_NANOS) {

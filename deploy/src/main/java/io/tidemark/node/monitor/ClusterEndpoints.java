@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The other servers: {@code /routez}, and {@code /gatewayz}, of which there are none. */
+/** The endpoints for other servers: {@code /routez}, and {@code /gatewayz}, which is always empty. */
 final class ClusterEndpoints {
     private final Supplier<NodeConfig> config;
     private final NodeFacts facts;
@@ -44,7 +44,7 @@ final class ClusterEndpoints {
         return neighbours().size();
     }
 
-    /** {@code cluster} of {@code /varz}. */
+    /** The {@code cluster} field of {@code /varz}. */
     void configured(Json json) {
         NodeConfig.Cluster cluster = config.get().cluster();
         if (cluster != null) {
@@ -78,7 +78,7 @@ final class ClusterEndpoints {
                 });
     }
 
-    /** The hash of its name stands for a node that hasn't told its id. */
+    /** Falls back to the hash of the node's name if its server id hasn't arrived by gossip yet. */
     private String serverId(String node) {
         return Optional.ofNullable(backend.get())
                 .flatMap(Backend::gossipExchange)
@@ -121,7 +121,7 @@ final class ClusterEndpoints {
         return cluster != null && cluster.routes().stream().anyMatch(route -> route.endsWith(address));
     }
 
-    /** {@code routes} of a status event: who is linked, by number. */
+    /** The {@code routes} field of a STATSZ event: the linked nodes, numbered. */
     void statszRoutes(Json json) {
         List<Announcement> neighbours = neighbours();
         if (!neighbours.isEmpty()) {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Clients and their subscriptions: {@code /connz} and {@code /subsz}. */
+/** The endpoints for clients and their subscriptions: {@code /connz} and {@code /subsz}. */
 final class ConnectionEndpoints {
     private final NodeFacts facts;
     private final Gateway gateway;
@@ -245,7 +245,7 @@ final class ConnectionEndpoints {
         }
     }
 
-    /** {@code tested} is null where all subscriptions are meant. */
+    /** {@code tested} is null to count all subscriptions. */
     private static long count(SessionInfo session, @Nullable Map<Long, List<Subscription>> tested) {
         return tested == null
                 ? session.subscriptions().count()

@@ -5,15 +5,15 @@ import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.node.backend.Backend;
 import io.tidemark.node.backend.StoreStack;
-import io.tidemark.node.monitor.Monitoring.Answer;
 import io.tidemark.node.monitor.Monitoring.Query;
+import io.tidemark.node.monitor.Monitoring.Result;
 import io.tidemark.raft.PeerId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /healthz}: whether this node, or an account, a stream or a consumer on it, is well. */
+/** {@code /healthz}: the health of this node, or of an account, a stream or a consumer on it. */
 public final class HealthEndpoint implements MonitoringResponse {
 
     private final Supplier<@Nullable Backend> backend;
@@ -23,7 +23,7 @@ public final class HealthEndpoint implements MonitoringResponse {
         this.backend = backend;
     }
 
-    /** What isn't well; errors name it and what it belongs to. */
+    /** The type of an error. From {@code ACCOUNT} on, a detailed error names the asset and its parents. */
     private enum Kind {
         BAD_REQUEST,
         CONNECTION,
@@ -33,63 +33,64 @@ public final class HealthEndpoint implements MonitoringResponse {
         CONSUMER
     }
 
-    private record Ailment(int status, Kind kind, String error) {}
+    private record HealthError(int status, Kind kind, String error) {}
 
-    /** The stream or consumer whose health is asked for; empty names where only the node's is. */
+    /** The stream or consumer to check; the names are empty for a check of the whole node. */
     private record Asset(String account, String stream, String consumer) {}
 
-    /** Over HTTP, where the status says it, too. */
-    Answer answer(Query query) {
+    /** The HTTP response, whose status code also carries the result. */
+    Result answer(Query query) {
         return answer(query, examine(query));
     }
 
-    /** Of a node that is alive, and closed for this trouble until it starts again. */
-    public static Monitoring.Page ofClosedNode(String trouble) {
-        return query -> answer(query, isLiveness(query) ? Optional.empty() : ailment(503, Kind.CONNECTION, trouble));
+    /** The endpoint of a node that is alive, but closed because of {@code trouble} until it restarts. */
+    public static Monitoring.Endpoint ofClosedNode(String trouble) {
+        return query ->
+                answer(query, isLiveness(query) ? Optional.empty() : healthError(503, Kind.CONNECTION, trouble));
     }
 
     private static boolean isLiveness(Query query) {
         return query.flag("js-enabled-only") || query.flag("js-enabled");
     }
 
-    private static Answer answer(Query query, Optional<Ailment> found) {
-        return new Answer(status(found), "application/json", Json.object(json -> write(json, query, found)));
+    private static Result answer(Query query, Optional<HealthError> found) {
+        return new Result(status(found), "application/json", Json.object(json -> write(json, query, found)));
     }
 
     @Override
     public void write(Json json, Query query) {
-        Optional<Ailment> found = examine(query);
+        Optional<HealthError> found = examine(query);
         write(json, query, found);
         json.number("status_code", status(found));
     }
 
-    private Optional<Ailment> examine(Query query) {
+    private Optional<HealthError> examine(Query query) {
         Backend behind = backend.get();
-        return behind == null ? Optional.empty() : ailment(behind, query, asset(query));
+        return behind == null ? Optional.empty() : healthError(behind, query, asset(query));
     }
 
-    private static int status(Optional<Ailment> found) {
-        return found.map(Ailment::status).orElse(200);
+    private static int status(Optional<HealthError> found) {
+        return found.map(HealthError::status).orElse(200);
     }
 
     private static Asset asset(Query query) {
         return new Asset(query.text("account"), query.text("stream"), query.text("consumer"));
     }
 
-    private static void write(Json json, Query query, Optional<Ailment> found) {
+    private static void write(Json json, Query query, Optional<HealthError> found) {
         boolean isDetailed = query.flag("details");
         found.ifPresentOrElse(
-                ailment -> write(json, ailment, asset(query), isDetailed), () -> json.text("status", "ok"));
+                healthError -> write(json, healthError, asset(query), isDetailed), () -> json.text("status", "ok"));
     }
 
-    private static void write(Json json, Ailment ailment, Asset asset, boolean isDetailed) {
-        boolean isError = isDetailed || ailment.kind.compareTo(Kind.JETSTREAM) < 0;
+    private static void write(Json json, HealthError healthError, Asset asset, boolean isDetailed) {
+        boolean isError = isDetailed || healthError.kind.compareTo(Kind.JETSTREAM) < 0;
         json.text("status", isError ? "error" : "unavailable");
         if (!isDetailed) {
-            json.text("error", ailment.error);
+            json.text("error", healthError.error);
             return;
         }
-        json.objects("errors", List.of(ailment), (fields, one) -> {
+        json.objects("errors", List.of(healthError), (fields, one) -> {
             fields.text("type", one.kind.name());
             if (one.kind.compareTo(Kind.ACCOUNT) >= 0) {
                 fields.text("account", asset.account);
@@ -104,32 +105,32 @@ public final class HealthEndpoint implements MonitoringResponse {
         });
     }
 
-    private Optional<Ailment> ailment(Backend behind, Query query, Asset asset) {
+    private Optional<HealthError> healthError(Backend behind, Query query, Asset asset) {
         if (asset.account.isEmpty() && !asset.stream.isEmpty()) {
-            return ailment(400, Kind.BAD_REQUEST, "\"account\" must not be empty when checking stream health");
+            return healthError(400, Kind.BAD_REQUEST, "\"account\" must not be empty when checking stream health");
         }
         if (asset.stream.isEmpty() && !asset.consumer.isEmpty()) {
-            return ailment(400, Kind.BAD_REQUEST, "\"stream\" must not be empty when checking consumer health");
+            return healthError(400, Kind.BAD_REQUEST, "\"stream\" must not be empty when checking consumer health");
         }
         if (isLiveness(query)) {
-            // The liveness probe of nats-server's chart: a node that starts or has lost the others is alive.
+            // The liveness probe of the NATS Helm chart: a node that is starting or cut off from its cluster is alive.
             return Optional.empty();
         }
         if (!behind.isOpen()) {
-            return ailment(
+            return healthError(
                     500, Kind.CONNECTION, "server is not ready for connections: it waits for " + missing(behind));
         }
         if (query.flag("js-server-only") || behind.store().isEmpty()) {
             return Optional.empty();
         }
         if (!behind.store().get().isLed()) {
-            return ailment(503, Kind.JETSTREAM, "JetStream has not established contact with a meta leader");
+            return healthError(503, Kind.JETSTREAM, "JetStream has not established contact with a meta leader");
         }
         if (asset.account.isEmpty()) {
             return ofNode(behind.store().get());
         }
         if (behind.store().get().accounts().limits(asset.account) == null) {
-            return ailment(404, Kind.ACCOUNT, "JetStream account \"" + asset.account + "\" not found");
+            return healthError(404, Kind.ACCOUNT, "JetStream account \"" + asset.account + "\" not found");
         }
         return asset.stream.isEmpty() ? Optional.empty() : ofStream(behind, asset);
     }
@@ -139,25 +140,25 @@ public final class HealthEndpoint implements MonitoringResponse {
         return neighbours.isEmpty() ? behind.missingStreams() : neighbours;
     }
 
-    /** The disk, and the replicas. */
-    private static Optional<Ailment> ofNode(StoreStack store) {
+    /** Checks the disk and the replicas. */
+    private static Optional<HealthError> ofNode(StoreStack store) {
         return store.diskTrouble()
                 .map(trouble -> "JetStream can't store: " + trouble)
                 .or(store.health()::trouble)
-                .map(error -> new Ailment(503, Kind.JETSTREAM, error));
+                .map(error -> new HealthError(503, Kind.JETSTREAM, error));
     }
 
-    private static Optional<Ailment> ofStream(Backend behind, Asset asset) {
+    private static Optional<HealthError> ofStream(Backend behind, Asset asset) {
         MetaImage image = behind.meta().map(meta -> meta.image()).orElse(MetaImage.EMPTY);
         StreamAssignment stream = image.stream(asset.account, asset.stream).orElse(null);
         if (stream == null) {
-            return ailment(
+            return healthError(
                     404,
                     Kind.STREAM,
                     "JetStream stream \"" + asset.stream + "\" not found on account \"" + asset.account + "\"");
         }
         if (!asset.consumer.isEmpty() && !stream.consumers().containsKey(asset.consumer)) {
-            return ailment(
+            return healthError(
                     404,
                     Kind.CONSUMER,
                     "JetStream consumer \"" + asset.consumer + "\" not found for stream \"" + asset.stream
@@ -169,20 +170,20 @@ public final class HealthEndpoint implements MonitoringResponse {
                     .map(StoreStack::health)
                     .filter(health -> health.isRetiring(stream))
                     .flatMap(health -> health.trouble(stream))
-                    .map(error -> new Ailment(503, Kind.STREAM, error));
+                    .map(error -> new HealthError(503, Kind.STREAM, error));
         }
         return behind.running(stream).isEmpty()
-                ? ailment(
+                ? healthError(
                         503,
                         Kind.STREAM,
                         "JetStream stream '" + asset.account + " > " + asset.stream
                                 + "' is not current: its replica isn't running here")
                 : behind.store()
                         .flatMap(store -> store.health().trouble(stream))
-                        .map(error -> new Ailment(503, Kind.STREAM, error));
+                        .map(error -> new HealthError(503, Kind.STREAM, error));
     }
 
-    private static Optional<Ailment> ailment(int status, Kind kind, String error) {
-        return Optional.of(new Ailment(status, kind, error));
+    private static Optional<HealthError> healthError(int status, Kind kind, String error) {
+        return Optional.of(new HealthError(status, kind, error));
     }
 }

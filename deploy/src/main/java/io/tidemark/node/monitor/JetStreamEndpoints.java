@@ -46,13 +46,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What monitoring shows of streams and consumers, in nats-server's fields. A node shows the streams that it carries, as its
- * own copies are; of their consumers what their leaders say.
+ * The monitoring data for streams and consumers, with nats-server's fields. A node reports the streams that it hosts,
+ * from its local replicas; consumer state comes from the streams' leaders.
  */
 public final class JetStreamEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(JetStreamEndpoints.class);
     private static final Duration LEADERS_ANSWER_WITHIN = Duration.ofSeconds(2);
-    /** The limit of consumers of a stream that names none: no limit. */
+    /** The consumer limit of a stream that sets none: unlimited. */
     private static final int DEFAULT_MAX_CONSUMERS = -1;
     /** How nats-server shows that an account has no reservation. */
     private static final long NO_RESERVATION = -1;
@@ -67,7 +67,7 @@ public final class JetStreamEndpoints {
         this.backend = backend;
     }
 
-    /** A stream that this node carries. */
+    /** A stream that this node hosts. */
     private record Hosted(StreamAssignment stream, Group<?, ?> group, StreamState state) {
         boolean isIn(Storage storage) {
             return stream.config().storage() == storage;
@@ -82,7 +82,7 @@ public final class JetStreamEndpoints {
         return Optional.ofNullable(backend.get()).flatMap(Backend::api);
     }
 
-    /** By name. */
+    /** Sorted by name. */
     private List<Hosted> hosted() {
         Backend behind = backend.get();
         if (behind == null) {
@@ -105,7 +105,7 @@ public final class JetStreamEndpoints {
 
     // ---- varz
 
-    /** {@code jetstream} of {@code /varz}. */
+    /** The {@code jetstream} field of {@code /varz}. */
     void varz(Json json) {
         if (!config.get().jetStream().enabled()) {
             return;
@@ -169,7 +169,7 @@ public final class JetStreamEndpoints {
         return hosted.stream().mapToInt(one -> one.stream.consumers().size()).sum();
     }
 
-    /** What streams may grow to by their configuration. */
+    /** The sum of the streams' {@code max_bytes}. */
     private static long reserved(List<Hosted> hosted, Storage storage) {
         return hosted.stream()
                 .filter(one -> one.isIn(storage))
@@ -213,7 +213,7 @@ public final class JetStreamEndpoints {
                 .orElse(false);
     }
 
-    /** The accounts that the configuration gives JetStream; under an operator, those that have streams. */
+    /** The configured accounts with JetStream enabled; in operator mode, the accounts that have streams. */
     private List<String> accounts() {
         if (config.get().operators() != null) {
             return meta().map(MetaGroup::image).orElse(MetaImage.EMPTY).streams().values().stream()
@@ -229,7 +229,7 @@ public final class JetStreamEndpoints {
 
     // ---- jsz
 
-    /** How much of the streams to show, as the page's parameters ask; each level implies those before it. */
+    /** The level of detail requested by the query parameters; each level implies those before it. */
     private record Detail(boolean accounts, boolean streams, boolean consumers, boolean configs) {
         static final Detail NONE = new Detail(false, false, false, false);
 
@@ -278,7 +278,7 @@ public final class JetStreamEndpoints {
         json.number("total", accounts().size());
     }
 
-    /** False where this node doesn't lead the meta group. */
+    /** Whether this node leads the meta group. */
     public boolean isMetaLeader() {
         return meta().map(meta -> meta.self().equals(meta.leader())).orElse(false);
     }
@@ -364,7 +364,7 @@ public final class JetStreamEndpoints {
                 json, one.state, Map.of(), List.of(), one.stream.consumers().size());
     }
 
-    /** The replicas of a stream, which are those of its consumers, too. */
+    /** The replicas of a stream, which its consumers share. */
     private ClusterView cluster(Hosted one) {
         NodeConfig.Cluster cluster = config.get().cluster();
         return new ClusterView(
@@ -396,8 +396,8 @@ public final class JetStreamEndpoints {
     }
 
     /**
-     * The consumers of streams that have any, by the stream's number; none of a stream whose leader doesn't answer in time:
-     * then what the meta group knows is all there is to show.
+     * The consumer states of the streams that have consumers, by stream number. A stream whose leader doesn't answer in
+     * time is left out, and only the meta group's data is shown for it.
      */
     private Map<Integer, ConsumerStatuses> consumers(List<Map.Entry<String, List<Hosted>>> shown) {
         Backend behind = backend.get();

@@ -9,10 +9,10 @@ import io.tidemark.node.config.NodeConfig;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code /varz} shows of the listeners beside the clients' own: how they are configured. */
+/** Writes the settings of the leaf node and WebSocket listeners for {@code /varz}. */
 final class ListenerVarz {
     private static final double NANOS = 1e9;
-    /** The default isn't shown. */
+    /** The default, which is omitted from the output. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration TLS_TIMEOUT = Duration.ofSeconds(2);
@@ -76,7 +76,7 @@ final class ListenerVarz {
                 .flagIfAny("compression", settings.compression());
     }
 
-    /** A handshake takes its time, too. */
+    /** The authentication timeout, extended if necessary to allow for the TLS handshake. */
     static Duration timeToConnect(NodeConfig config, @Nullable TlsSettings tls) {
         Duration configured = config.authorization().timeout();
         Duration handshake = tls == null ? Duration.ZERO : tls.timeout().plusSeconds(1);
@@ -87,7 +87,7 @@ final class ListenerVarz {
         return time.toNanos() / NANOS;
     }
 
-    /** The seconds that a handshake may take. */
+    /** The TLS handshake timeout in seconds. */
     static double tlsTimeout(@Nullable TlsSettings tls) {
         return seconds(tls == null ? TLS_TIMEOUT : tls.timeout());
     }

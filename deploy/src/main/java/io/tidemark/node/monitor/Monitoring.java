@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The monitoring endpoints over HTTP: each path is a page that is built when it is asked for. */
+/** Serves the monitoring endpoints over HTTP. Each response is built on request. */
 public final class Monitoring implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Monitoring.class);
     private static final String HEALTH = "/healthz";
@@ -44,30 +44,30 @@ public final class Monitoring implements AutoCloseable {
 
     private final NodeConfig.Listen listen;
     private final String basePath;
-    private final Map<String, Page> pages = new ConcurrentHashMap<>();
+    private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> requests = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<?>> held = new HashMap<>();
-    private final MonitoringExecutor pageThreads;
+    private final MonitoringExecutor monitoringExecutor;
 
-    /** They answer {@code /healthz}, which must not wait for other pages. */
+    /** Reserved for {@code /healthz}, which must not wait for other endpoints. */
     private final ExecutorService threads = Executors.newFixedThreadPool(2, DaemonThreads.named("monitoring"));
 
     private final HttpServer server;
     private volatile Authenticator readers;
 
-    /** What a path shows. */
-    public interface Page {
-        Answer answer(Query query);
+    /** The handler of one endpoint. */
+    public interface Endpoint {
+        Result answer(Query query);
     }
 
-    /** What is sent back. */
-    record Answer(int status, String contentType, Bytes body) {
-        static Answer json(Bytes body) {
-            return new Answer(200, "application/json", body);
+    /** An HTTP response. */
+    record Result(int status, String contentType, Bytes body) {
+        static Result json(Bytes body) {
+            return new Result(200, "application/json", body);
         }
     }
 
-    /** A parameter that can't be understood: 400 with this text. */
+    /** An invalid query parameter: answered with status 400 and this message. */
     public static final class BadQueryException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -80,7 +80,7 @@ public final class Monitoring implements AutoCloseable {
     public record Query(Map<String, String> parameters) {
         private static final int DEFAULT_LIMIT = 1024;
 
-        /** How many items to leave out. */
+        /** How many items to skip. */
         int offset() {
             return Math.max(0, number("offset"));
         }
@@ -127,19 +127,19 @@ public final class Monitoring implements AutoCloseable {
     }
 
     /**
-     * Throws {@link StartException} where it can't listen.
+     * Throws {@link StartException} if the port can't be bound.
      *
-     * @param pageThreads build all pages but {@code /healthz}
+     * @param monitoringExecutor builds the responses of all endpoints except {@code /healthz}
      * @param tls null for plain HTTP
      */
     public Monitoring(
             NodeConfig.Listen listen,
             String basePath,
-            MonitoringExecutor pageThreads,
+            MonitoringExecutor monitoringExecutor,
             @Nullable Tls tls,
             Authenticator readers) {
         this.readers = readers;
-        this.pageThreads = pageThreads;
+        this.monitoringExecutor = monitoringExecutor;
         this.listen = listen;
         this.basePath = basePath.isEmpty() || basePath.startsWith("/") ? basePath : "/" + basePath;
         try {
@@ -151,7 +151,7 @@ public final class Monitoring implements AutoCloseable {
         }
     }
 
-    /** From here on new connections get these certificates, and these users may read. */
+    /** Replaces the certificates for new connections, and the users that may read the endpoints. */
     public void reload(@Nullable Tls tls, Authenticator nextReaders) {
         readers = nextReaders;
         if (tls != null && server.isEncrypted()) {
@@ -159,18 +159,18 @@ public final class Monitoring implements AutoCloseable {
         }
     }
 
-    public void add(String path, Page page) {
-        pages.put(path, page);
+    public void add(String path, Endpoint page) {
+        endpoints.put(path, page);
     }
 
-    /** How often each path was asked for that was asked for at all. */
+    /** The number of requests per path, for paths that have had any. */
     Map<String, Long> requestCounts() {
         Map<String, Long> counts = new TreeMap<>();
         requests.forEach((path, count) -> counts.put(path, count.sum()));
         return counts;
     }
 
-    /** Opens it; returns the port. */
+    /** Starts serving; returns the port. */
     public int start() {
         LOG.info("Starting {} monitor on {}:{}", server.isEncrypted() ? "https" : "http", listen.host(), port());
         server.start();
@@ -181,7 +181,9 @@ public final class Monitoring implements AutoCloseable {
         return server.port();
     }
 
-    /** Requests for the page wait until then, without a thread. Before the start. */
+    /**
+     * Delays requests for the path until {@code until} completes, without blocking a thread. Call before {@code start}.
+     */
     void hold(String path, CompletableFuture<?> until) {
         held.put(basePath + path, until);
     }
@@ -221,34 +223,37 @@ public final class Monitoring implements AutoCloseable {
                 : new Credentials("", "", "", "", "", "");
     }
 
-    /** Probes need no credentials. They learn the status of the whole node, and no names. */
-    private CompletableFuture<Answer> refuse(String path, String query) {
+    /**
+     * Rejects a request without valid credentials, except for a health probe, which gets the status of the whole node
+     * and no names.
+     */
+    private CompletableFuture<Result> refuse(String path, String query) {
         boolean isProbe =
                 path.equals(basePath + HEALTH) && query.matches("(js-(enabled|server|meta)-only=\\w+&?){0,3}");
         return isProbe
                 ? build(path, query)
-                        .thenApply(health -> new Answer(
+                        .thenApply(health -> new Result(
                                 health.status(),
                                 "application/json",
                                 Json.object(
                                         json -> json.text("status", health.status() == 200 ? "ok" : "unavailable"))))
                 : CompletableFuture.completedFuture(
-                        new Answer(401, TEXT, Bytes.utf8("credentials are needed: see http_authorization\n")));
+                        new Result(401, TEXT, Bytes.utf8("credentials are needed: see http_authorization\n")));
     }
 
-    private CompletableFuture<Answer> build(String path, String query) {
-        Executor builder = path.equals(basePath + HEALTH) ? threads : pageThreads;
+    private CompletableFuture<Result> build(String path, String query) {
+        Executor builder = path.equals(basePath + HEALTH) ? threads : monitoringExecutor;
         return held.getOrDefault(path, CompletableFuture.completedFuture(null)).thenCompose(ready -> {
             try {
                 return CompletableFuture.supplyAsync(() -> answer(path, query), builder);
             } catch (RejectedExecutionException busy) {
                 return CompletableFuture.completedFuture(
-                        new Answer(503, TEXT, Bytes.utf8("too many requests are waiting")));
+                        new Result(503, TEXT, Bytes.utf8("too many requests are waiting")));
             }
         });
     }
 
-    private static Response response(Answer answer) {
+    private static Response response(Result answer) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Content-Type", answer.contentType());
         headers.put("X-Content-Type-Options", "nosniff");
@@ -259,13 +264,13 @@ public final class Monitoring implements AutoCloseable {
         return new Response(answer.status(), headers, answer.body());
     }
 
-    private Answer answer(String path, String query) {
+    private Result answer(String path, String query) {
         if (!path.startsWith(basePath)) {
             return notFound();
         }
         String inner = path.substring(basePath.length());
         String name = inner.isEmpty() && !basePath.isEmpty() ? "/" : inner;
-        Page page = inner.equals("/") && !basePath.isEmpty() ? null : pages.get(name);
+        Endpoint page = inner.equals("/") && !basePath.isEmpty() ? null : endpoints.get(name);
         if (page == null) {
             return notFound();
         }
@@ -273,15 +278,15 @@ public final class Monitoring implements AutoCloseable {
         try {
             return page.answer(query(query));
         } catch (BadQueryException bad) {
-            return new Answer(400, TEXT, Bytes.utf8(String.valueOf(bad.getMessage())));
+            return new Result(400, TEXT, Bytes.utf8(String.valueOf(bad.getMessage())));
         } catch (RuntimeException failed) {
             LOG.error("page {} failed", path, failed);
-            return new Answer(500, TEXT, Bytes.utf8(String.valueOf(failed.getMessage())));
+            return new Result(500, TEXT, Bytes.utf8(String.valueOf(failed.getMessage())));
         }
     }
 
-    private static Answer notFound() {
-        return new Answer(404, TEXT, Bytes.wrap(NOT_FOUND));
+    private static Result notFound() {
+        return new Result(404, TEXT, Bytes.wrap(NOT_FOUND));
     }
 
     private static Query query(String raw) {

@@ -5,7 +5,7 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.node.access.AccessControl;
 import io.tidemark.node.backend.Backend;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.node.monitor.Monitoring.Answer;
+import io.tidemark.node.monitor.Monitoring.Result;
 import io.tidemark.node.process.NodeFacts;
 import io.tidemark.node.process.Version;
 import io.tidemark.storage.Bytes;
@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All monitoring pages, with nats-server's fields: shown over HTTP, and to requests in the system account. */
+/**
+ * All monitoring endpoints, with nats-server's fields. They are served over HTTP and to requests in the system account.
+ */
 public final class MonitoringEndpoints {
-    private final Map<String, MonitoringResponse> pages = new LinkedHashMap<>();
+    private final Map<String, MonitoringResponse> endpoints = new LinkedHashMap<>();
     private final VarzEndpoint node;
     private final AccountEndpoints accounts;
     private final JetStreamEndpoints jetStream;
@@ -26,7 +28,8 @@ public final class MonitoringEndpoints {
     private final RaftEndpoint raft;
 
     /**
-     * {@code configured} gives the configuration as it is now, {@code monitoring} null where nothing is shown over HTTP.
+     * {@code configured} supplies the current configuration; {@code monitoring} supplies null if HTTP monitoring is
+     * off.
      */
     public MonitoringEndpoints(
             Supplier<NodeConfig> configured,
@@ -45,41 +48,41 @@ public final class MonitoringEndpoints {
         accounts = new AccountEndpoints(configured, facts, use, gateway, access);
         health = new HealthEndpoint(backend);
         raft = new RaftEndpoint(config, facts, backend);
-        pages.put("varz", (json, query) -> node.varz(json));
-        pages.put("jsz", jetStream::jsz);
-        pages.put("connz", connections::connz);
-        pages.put("accountz", accounts::accountz);
-        pages.put("accstatz", accounts::accstatz);
-        pages.put("subsz", connections::subsz);
-        pages.put("routez", (json, query) -> cluster.routez(json));
-        pages.put("leafz", new LeafEndpoint(facts, gateway.sessions())::leafz);
-        pages.put("gatewayz", (json, query) -> cluster.gatewayz(json));
+        endpoints.put("varz", (json, query) -> node.varz(json));
+        endpoints.put("jsz", jetStream::jsz);
+        endpoints.put("connz", connections::connz);
+        endpoints.put("accountz", accounts::accountz);
+        endpoints.put("accstatz", accounts::accstatz);
+        endpoints.put("subsz", connections::subsz);
+        endpoints.put("routez", (json, query) -> cluster.routez(json));
+        endpoints.put("leafz", new LeafEndpoint(facts, gateway.sessions())::leafz);
+        endpoints.put("gatewayz", (json, query) -> cluster.gatewayz(json));
     }
 
-    /** {@code /varz} waits for {@code opened}: scripts connect as soon as that page answers. */
+    /** {@code /varz} waits for {@code opened}, because scripts connect as soon as that endpoint responds. */
     public void register(Monitoring monitoring, CompletableFuture<?> opened) {
-        monitoring.add("/", query -> new Answer(200, "text/html; charset=utf-8", index()));
-        pages.forEach((name, page) ->
-                monitoring.add("/" + name, query -> Answer.json(Json.pretty(json -> page.write(json, query)))));
+        monitoring.add("/", query -> new Result(200, "text/html; charset=utf-8", index()));
+        endpoints.forEach((name, page) ->
+                monitoring.add("/" + name, query -> Result.json(Json.pretty(json -> page.write(json, query)))));
         monitoring.hold("/varz", opened);
         MonitoringResponse subscriptions = page("subsz");
-        monitoring.add("/subscriptionsz", query -> Answer.json(Json.pretty(json -> subscriptions.write(json, query))));
+        monitoring.add("/subscriptionsz", query -> Result.json(Json.pretty(json -> subscriptions.write(json, query))));
         monitoring.add("/raftz", raft::answer);
         monitoring.add("/stacksz", query -> StacksEndpoint.answer());
         monitoring.add("/healthz", health::answer);
     }
 
-    /** The page of that name in small letters, as the system account shows it; null where there is none. */
+    /** The endpoint with this lower-case name, for system account requests; null if there is none. */
     public @Nullable MonitoringResponse find(String name) {
         return switch (name) {
             case "raftz" -> raft;
             case "healthz" -> health;
-            default -> pages.get(name);
+            default -> endpoints.get(name);
         };
     }
 
     private MonitoringResponse page(String name) {
-        MonitoringResponse page = pages.get(name);
+        MonitoringResponse page = endpoints.get(name);
         if (page == null) {
             throw new IllegalArgumentException("no page " + name);
         }
@@ -102,7 +105,7 @@ public final class MonitoringEndpoints {
         StringBuilder html = new StringBuilder("<html lang=\"en\"><head><title>Tidemark ")
                 .append(Version.text())
                 .append("</title></head><body>\n");
-        for (String name : pages.keySet()) {
+        for (String name : endpoints.keySet()) {
             link(html, name);
         }
         link(html, "raftz");

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds monitoring pages, over HTTP and for the system account. A page may read much, so that few are built at once; what
- * doesn't fit into the queue is refused.
+ * Builds monitoring responses for HTTP and for the system account. A response may read a lot of data, so few are built
+ * at once; requests are rejected when the queue is full.
  */
 public final class MonitoringExecutor implements Executor, AutoCloseable {
     private static final int THREADS = 2;
@@ -18,7 +18,7 @@ public final class MonitoringExecutor implements Executor, AutoCloseable {
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("pages"));
 
-    /** Throws {@link RejectedExecutionException} where too many are waiting. */
+    /** Throws {@link RejectedExecutionException} if the queue is full. */
     @Override
     public void execute(Runnable page) {
         threads.execute(page);

@@ -5,13 +5,13 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What this process takes of the machine. */
+/** The memory and CPU usage of this process. */
 final class ProcessUsage {
     private static final Path STATUS = Path.of("/proc/self/status");
 
     private ProcessUsage() {}
 
-    /** Resident memory; where the system doesn't tell, what the JVM has reserved for the heap. */
+    /** Resident memory or, if the operating system doesn't report it, the JVM's current heap size. */
     static long memoryBytes() {
         try {
             return Files.readAllLines(STATUS).stream()
@@ -24,7 +24,7 @@ final class ProcessUsage {
         }
     }
 
-    /** The process' use of processors, in percent of one: 200 where two are busy. */
+    /** CPU usage in percent of one core: 200 if two cores are busy. */
     static double cpuPercent() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean machine
                 ? Math.max(0, Math.round(machine.getProcessCpuLoad() * machine.getAvailableProcessors() * 100))

@@ -4,8 +4,8 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.node.backend.Backend;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.node.monitor.Monitoring.Answer;
 import io.tidemark.node.monitor.Monitoring.Query;
+import io.tidemark.node.monitor.Monitoring.Result;
 import io.tidemark.node.process.NodeFacts;
 import io.tidemark.raft.Group;
 import io.tidemark.raft.GroupStatus;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /raftz}: the Raft groups of this node, by account; the meta group under the system account, as nats-server shows it.
- * With {@code content=true} also what this node holds of them, which reads all of it.
+ * {@code /raftz}: this node's Raft groups by account, with the meta group under the system account as in nats-server.
+ * {@code content=true} adds the row count and checksum of each local replica, which reads all of its data.
  */
 final class RaftEndpoint implements MonitoringResponse {
     private final NodeConfig config;
@@ -34,11 +34,11 @@ final class RaftEndpoint implements MonitoringResponse {
         this.backend = backend;
     }
 
-    /** Over HTTP: 404 where there is no group to show. */
-    Answer answer(Query query) {
+    /** The HTTP response: 404 if there is no group to show. */
+    Result answer(Query query) {
         return groups(query).isEmpty()
-                ? new Answer(404, "text/plain; charset=utf-8", Bytes.utf8("No Raft nodes registered"))
-                : Answer.json(Json.pretty(json -> write(json, query)));
+                ? new Result(404, "text/plain; charset=utf-8", Bytes.utf8("No Raft nodes registered"))
+                : Result.json(Json.pretty(json -> write(json, query)));
     }
 
     @Override

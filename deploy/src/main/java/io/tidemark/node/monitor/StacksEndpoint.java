@@ -1,16 +1,16 @@
 package io.tidemark.node.monitor;
 
-import io.tidemark.node.monitor.Monitoring.Answer;
+import io.tidemark.node.monitor.Monitoring.Result;
 import io.tidemark.storage.Bytes;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code /stacksz}: what each thread does at this moment, for reports of nodes that hang. */
+/** {@code /stacksz}: a thread dump, for diagnosing a node that hangs. */
 final class StacksEndpoint {
     private StacksEndpoint() {}
 
-    static Answer answer() {
+    static Result answer() {
         Map<Thread, StackTraceElement[]> threads =
                 new TreeMap<>(Comparator.comparing(Thread::getName).thenComparing(Thread::getId));
         threads.putAll(Thread.getAllStackTraces());
@@ -25,6 +25,6 @@ final class StacksEndpoint {
                 text.append("    at ").append(frame).append('\n');
             }
         });
-        return new Answer(200, "text/plain; charset=utf-8", Bytes.utf8(text.toString()));
+        return new Result(200, "text/plain; charset=utf-8", Bytes.utf8(text.toString()));
     }
 }

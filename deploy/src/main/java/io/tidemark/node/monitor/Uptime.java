@@ -2,7 +2,7 @@ package io.tidemark.node.monitor;
 
 import java.time.Duration;
 
-/** How long something has lasted, as monitoring writes it: {@code 1d2h3m4s}. */
+/** Formats a duration for monitoring: {@code 1d2h3m4s}. */
 final class Uptime {
     private Uptime() {}
 

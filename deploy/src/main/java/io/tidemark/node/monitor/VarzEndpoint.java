@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The node itself: {@code /varz}, and its short form that the system account gets every ten seconds. */
+/**
+ * {@code /varz}, the node's settings and statistics, and the short form that is published to the system account every
+ * ten seconds.
+ */
 public final class VarzEndpoint {
     private static final double NANOS = 1e9;
 
@@ -28,7 +31,7 @@ public final class VarzEndpoint {
     private final AccountTraffic accounts;
     private final Supplier<@Nullable Monitoring> monitoring;
 
-    /** {@code monitoring} gives null where no page is shown over HTTP. */
+    /** {@code monitoring} supplies null if HTTP monitoring is off. */
     VarzEndpoint(
             Supplier<NodeConfig> config,
             Supplier<Instant> loadedAt,
@@ -182,7 +185,7 @@ public final class VarzEndpoint {
                 .number("leafs", 0);
     }
 
-    /** {@code statsz}: what dashboards need every few seconds. */
+    /** {@code statsz}: the statistics that dashboards poll every few seconds. */
     public void statsz(Json json) {
         SessionInfo.Traffic traffic = gateway.sessions().traffic();
         SessionInfo.Traffic all = withRoutes(traffic);

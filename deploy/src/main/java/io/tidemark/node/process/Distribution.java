@@ -4,11 +4,11 @@ import io.tidemark.storage.rocks.RocksOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What lies beside the jars, where the launcher has started this process. */
+/** Locates files of the installed distribution, if the launcher started this process. */
 public final class Distribution {
     private Distribution() {}
 
-    /** With the native library that the build has unpacked, where it has. */
+    /** RocksDB options that use the native library unpacked by the build, if present. */
     public static RocksOptions rocksOptions() {
         String home = System.getProperty("tidemark.home", "");
         Path directory = Path.of(home, "lib", "native");

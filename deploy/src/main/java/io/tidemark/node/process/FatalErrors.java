@@ -6,22 +6,23 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Ends the process when a thread has met an error of the JVM's, unless a {@link MemoryWatch} takes it on: what that thread did,
- * nobody does any more. A supervisor starts the node again. The JVM itself ends when it finds no room in its heap. Errors of a
- * single request or stream don't get here: they fail that one.
+ * Halts the process when a thread dies of a {@code VirtualMachineError}, unless a {@link MemoryWatch} handles the
+ * error, because that thread's work is no longer done. A supervisor is expected to restart the node. The JVM exits on
+ * its own when the heap is exhausted. Errors of a single request or stream don't get here; they fail only that request
+ * or stream.
  */
 public final class FatalErrors implements Thread.UncaughtExceptionHandler {
-    /** The JVM's own for a full heap. */
+    /** The status with which the JVM itself exits on a full heap. */
     public static final int EXIT_STATUS = 3;
 
     private static final Logger LOG = LogManager.getLogger(FatalErrors.class);
 
     private final IntConsumer end;
-    private final Predicate<Throwable> isTakenOn;
+    private final Predicate<Throwable> isHandled;
 
-    /** @param end ends the process at once with that status */
-    FatalErrors(IntConsumer end, Predicate<Throwable> isTakenOn) {
-        this.isTakenOn = isTakenOn;
+    /** @param end halts the process immediately with the given status */
+    FatalErrors(IntConsumer end, Predicate<Throwable> isHandled) {
+        this.isHandled = isHandled;
         this.end = end;
     }
 
@@ -30,11 +31,14 @@ public final class FatalErrors implements Thread.UncaughtExceptionHandler {
     }
 
     public static void install(MemoryWatch memory) {
-        Thread.setDefaultUncaughtExceptionHandler(new FatalErrors(Runtime.getRuntime()::halt, memory::takeOn));
+        Thread.setDefaultUncaughtExceptionHandler(new FatalErrors(Runtime.getRuntime()::halt, memory::handle));
     }
 
-    /** Ends the process for a reason that another start doesn't remove. Of threads that find one together, the first says it. */
-    public void cannotGoOn(String reason) {
+    /**
+     * Halts the process for a reason that a restart won't fix. If several threads call this at once, only the first one
+     * logs.
+     */
+    public void reportAndHalt(String reason) {
         synchronized (FatalErrors.class) {
             LOG.fatal("This node ends: {}", reason);
             end.accept(1);
@@ -47,7 +51,7 @@ public final class FatalErrors implements Thread.UncaughtExceptionHandler {
             LOG.error("{} has died", thread.getName(), error);
             return;
         }
-        if (isTakenOn.test(error)) {
+        if (isHandled.test(error)) {
             return;
         }
         try {

@@ -4,9 +4,9 @@ import java.lang.ref.SoftReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that the heap is full before anything fails for it. The reserve is held softly, so each collector gives it up
- * before it refuses memory to anybody, and the node has that room to close in. A heap that has never grown to half its limit
- * holds none. One thread.
+ * Detects a full heap before an allocation fails. The reserve is softly referenced, so every collector frees it before
+ * throwing {@code OutOfMemoryError}, which leaves the node enough room to close. No reserve is held until the heap has
+ * grown to half its limit. Used by one thread.
  */
 public final class HeapReserve {
     private static final long BYTES_MAX = 256L << 20;
@@ -17,7 +17,7 @@ public final class HeapReserve {
     private final Runtime heap = Runtime.getRuntime();
     private @Nullable SoftReference<byte[][]> reserve;
 
-    /** Asked several times a second: a soft reference that nobody looks at is given up without need. */
+    /** Call several times a second: the collector clears an unused soft reference even without memory pressure. */
     public boolean isUsedUp() {
         long limit = heap.maxMemory();
         if (reserve == null) {
@@ -34,7 +34,7 @@ public final class HeapReserve {
             return false;
         }
         reserve = null;
-        System.gc(); // A concurrent collector also gives the reserve up when it only lags behind.
+        System.gc(); // A concurrent collector also clears the reserve when it merely lags.
         return !hasRoom();
     }
 

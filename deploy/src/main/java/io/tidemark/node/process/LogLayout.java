@@ -46,7 +46,10 @@ final class LogLayout extends AbstractStringLayout {
         return line.toString();
     }
 
-    /** A message may hold a client's words. Its further lines are indented, so that none of them passes for an entry. */
+    /**
+     * A message may contain text from a client. Continuation lines are indented, so that they can't pass for log
+     * entries.
+     */
     private static void text(StringBuilder line, String message) {
         for (int i = 0; i < message.length(); i++) {
             char next = message.charAt(i);

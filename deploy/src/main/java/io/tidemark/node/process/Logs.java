@@ -23,17 +23,21 @@ import org.apache.logging.log4j.core.filter.AbstractFilter;
 import org.apache.logging.log4j.core.filter.LevelMatchFilter;
 import org.jspecify.annotations.Nullable;
 
-/** The log's form: nats-server's lines, on standard error or in a file. */
+/** Configures logging: lines in nats-server's format, written to standard error or a file. */
 public final class Logs {
     private Logs() {}
 
-    /** Sets the log up anew; an open log file is closed first. Throws {@link ConfigException} where the file can't be written. */
+    /**
+     * Configures or reconfigures logging; an open log file is closed first. Throws {@link ConfigException} if the file
+     * can't be written.
+     */
     public static synchronized void configure(NodeConfig.Logging logging) {
         check(logging.file());
         Wiring wiring = new Wiring(logging);
         LoggerContext context = Configurator.initialize(wiring);
         if (context.getConfiguration() != wiring) {
-            // A file that two configurations name is shared, and opened anew only when none of them uses it any more.
+            // Log4j shares a file between configurations that name it, and reopens it only after all of them have
+            // released it.
             context.reconfigure(new DefaultConfiguration());
             context.reconfigure(wiring);
         }
@@ -52,7 +56,10 @@ public final class Logs {
         }
     }
 
-    /** Libraries and event loops catch all that is thrown, log it and go on. Lets each line pass. */
+    /**
+     * Reports logged memory errors, because libraries and event loops catch every throwable, log it and continue.
+     * Filters nothing out.
+     */
     private static final class MemoryErrorsReported extends AbstractFilter {
         @Override
         public Result filter(LogEvent event) {
@@ -61,7 +68,9 @@ public final class Logs {
         }
     }
 
-    /** Built by hand: finding out by reflection what to build took a tenth of a node's start. */
+    /**
+     * A Log4j configuration built in code: plugin discovery by reflection would take a tenth of a node's startup time.
+     */
     private static final class Wiring extends AbstractConfiguration {
         private final NodeConfig.Logging logging;
 
@@ -86,7 +95,7 @@ public final class Logs {
             getRootLogger().addAppender(appender, null, new MemoryErrorsReported());
             getRootLogger().setLevel(logging.trace() ? Level.TRACE : logging.debug() ? Level.DEBUG : Level.INFO);
             for (String library : new String[] {"org.apache.ratis", "io.grpc", "io.netty"}) {
-                // Of their warnings, only a lack of memory counts.
+                // Their warnings aren't logged, only checked for memory errors.
                 LoggerConfig logger = new LoggerConfig(library, Level.WARN, false);
                 logger.addAppender(appender, Level.ERROR, new MemoryErrorsReported());
                 addLogger(library, logger);

@@ -17,21 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns a lack of heap, of direct memory or of threads. Nothing that the node holds in memory is trusted after it: the node is
- * closed, and a new one starts from the disk in the same process. Where that doesn't work or doesn't help, the process ends.
- * One for all nodes that the process starts in turn; used by the main thread, but for {@link #takeOn}.
+ * Handles running out of heap, direct memory or threads. The node's in-memory state can't be trusted afterwards, so the
+ * node is closed and a new one starts from disk in the same process. If that fails or doesn't help, the process exits.
+ * One instance serves all nodes that the process starts in turn. Used by the main thread, except for {@link #handle}.
  */
 public final class MemoryWatch {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
     private static final Pattern LIMITS =
             Pattern.compile("direct (buffer )?memory|native thread", Pattern.CASE_INSENSITIVE);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration CLOSED_WITHIN = Duration.ofSeconds(30);
 
-    /** What closing a node may have to start. */
+    /** The number of threads that closing a node may have to start. */
     private static final int SPARE_THREADS = 16;
 
-    /** More shortages in that time mean a leak that outlives the node, or a node that is too small. */
+    /** More shortages within the window indicate a leak that survives restarts, or an undersized node. */
     private static final int SHORTAGES_MAX = 3;
 
     private static final Duration SHORTAGES_WITHIN = Duration.ofMinutes(10);
@@ -39,33 +39,35 @@ public final class MemoryWatch {
     private final IntConsumer end;
     private final Deque<Long> shortagesNanos = new ArrayDeque<>();
 
-    /** Of the node that runs or is being closed; null during a start. */
+    /** Completed when the running or closing node has a shortage; null during startup. */
     private volatile @Nullable CompletableFuture<String> shortage;
 
-    /** @param end ends the process at once with that status */
+    /** @param end halts the process immediately with the given status */
     public MemoryWatch(IntConsumer end) {
         this.end = end;
     }
 
-    /** Whether a new start of the node mends the error; if so, that is under way. Any thread. */
-    public boolean takeOn(Throwable error) {
+    /** Triggers a restart of the node if that fixes the error, and returns whether it did so. Any thread. */
+    public boolean handle(Throwable error) {
         CompletableFuture<String> awaited = shortage;
-        if (awaited == null || !isMendable(error)) {
+        if (awaited == null || !isRecoverable(error)) {
             return false;
         }
         awaited.complete(String.valueOf(error.getMessage()));
         return true;
     }
 
-    /** A class that has failed in its initialization can never be used in this process. */
-    private static boolean isMendable(Throwable error) {
+    /**
+     * Excludes errors in static initializers: a class whose initialization failed can never be used in this process.
+     */
+    private static boolean isRecoverable(Throwable error) {
         return error instanceof OutOfMemoryError
                 && LIMITS.matcher(String.valueOf(error.getMessage())).find()
                 && Arrays.stream(error.getStackTrace())
                         .noneMatch(frame -> frame.getMethodName().equals("<clinit>"));
     }
 
-    /** Watches a node that has started: returns what it lacks, or nothing once it has ended. */
+    /** Watches a started node. Returns a description of the shortage, or empty once the node has stopped. */
     public Optional<String> await(CompletableFuture<?> ended) {
         CompletableFuture<String> awaited = new CompletableFuture<>();
         Thread watcher = Thread.currentThread();
@@ -78,7 +80,7 @@ public final class MemoryWatch {
             if (heap.isUsedUp()) {
                 awaited.complete("the heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MB is full");
             } else {
-                LockSupport.parkNanos(LOOK_EVERY.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         }
         spare.release();
@@ -89,8 +91,8 @@ public final class MemoryWatch {
         return Optional.of(awaited.join());
     }
 
-    /** Closes the node, and returns when the next one has as many threads as it had, or isn't wanted any more. */
-    public void clear(BiConsumer<String, Runnable> abandonNode, String lack, BooleanSupplier isEndWanted) {
+    /** Closes the node. Returns when the system grants enough threads for a new node, or when shutdown is requested. */
+    public void recover(BiConsumer<String, Runnable> abandonNode, String lack, BooleanSupplier isShutdownRequested) {
         String trouble = "Memory has run out (" + lack + "): this node starts again";
         if (isTooOften()) {
             giveUp("Memory has run out again and again (" + lack + ")");
@@ -99,11 +101,11 @@ public final class MemoryWatch {
         LOG.error(trouble);
         int threads = Thread.activeCount();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        endUnlessSoon(closed);
+        haltOnCloseTimeout(closed);
         try {
             abandonNode.accept(trouble, () -> {
                 closed.complete(true);
-                awaitThreads(threads, isEndWanted);
+                awaitThreads(threads, isShutdownRequested);
             });
         } catch (RuntimeException | Error failed) {
             giveUp("Memory has run out, and closing the node has failed (" + failed + ")");
@@ -111,15 +113,15 @@ public final class MemoryWatch {
         shortage = null;
     }
 
-    /** For a node that was closing already when its memory ran out. */
+    /** Waits for a node that was already closing when memory ran out. */
     public void awaitClosing(CompletableFuture<?> closed) {
-        endUnlessSoon(closed);
+        haltOnCloseTimeout(closed);
         closed.join();
         shortage = null;
     }
 
-    /** What is half done may keep a node from closing. */
-    private void endUnlessSoon(CompletableFuture<?> closed) {
+    /** Halts the process if closing times out: half-finished work may keep a node from closing. */
+    private void haltOnCloseTimeout(CompletableFuture<?> closed) {
         closed.copy().orTimeout(CLOSED_WITHIN.toMillis(), TimeUnit.MILLISECONDS).whenComplete((done, late) -> {
             if (late != null) {
                 giveUp("Memory has run out, and the node can't be closed");
@@ -134,9 +136,9 @@ public final class MemoryWatch {
         return shortagesNanos.size() > SHORTAGES_MAX;
     }
 
-    private static void awaitThreads(int wanted, BooleanSupplier isEndWanted) {
+    private static void awaitThreads(int wanted, BooleanSupplier isShutdownRequested) {
         SpareThreads trial = new SpareThreads();
-        while (!isEndWanted.getAsBoolean()) {
+        while (!isShutdownRequested.getAsBoolean()) {
             boolean isGranted = trial.take(wanted - Thread.activeCount());
             trial.release();
             if (isGranted) {

@@ -18,13 +18,13 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * What a node is, beside what it was told.
+ * The properties of a node that are generated or computed at startup.
  *
- * @param id drawn at every start; its public key is the server's id
- * @param exchange likewise; for what is sealed for this server
- * @param nodeHash eight characters that name the node within a cluster
- * @param maxMemory bytes of memory streams
- * @param maxStorage bytes of file streams
+ * @param id generated at every start; its public key is the server id
+ * @param exchange generated at every start; decrypts messages that are sealed for this server
+ * @param nodeHash eight characters that identify the node within a cluster
+ * @param maxMemory the limit for memory streams, in bytes
+ * @param maxStorage the limit for file streams, in bytes
  */
 public record NodeFacts(
         String serverName,
@@ -57,7 +57,7 @@ public record NodeFacts(
                                 !user.password().isEmpty() && !user.password().matches("^\\$2[abxy]\\$\\d{2}\\$.*")));
     }
 
-    /** What the node may store: as configured now, else as the machine allowed at the start. */
+    /** The node's storage limits: the currently configured ones, or else those computed at startup. */
     public StoreLimits storeLimits(NodeConfig.JetStream now) {
         return new StoreLimits(
                 now.maxMemory() < 0 ? maxMemory : now.maxMemory(), now.maxFile() < 0 ? maxStorage : now.maxFile());
@@ -67,7 +67,7 @@ public record NodeFacts(
         return id.publicKey();
     }
 
-    /** Bytes as people read them, in powers of 1024. */
+    /** Formats a byte count for humans, in powers of 1024. */
     public static String size(long bytes) {
         if (bytes < 1024) {
             return bytes + " B";
@@ -100,7 +100,10 @@ public record NodeFacts(
                 : Runtime.getRuntime().maxMemory();
     }
 
-    /** What the node occupies itself: its limit is to be the same after a restart. */
+    /**
+     * The disk space that the node already uses. It counts as available, so that the default limit is the same after a
+     * restart.
+     */
     private static long occupied(Path directory) {
         if (!Files.isDirectory(directory)) {
             return 0;

@@ -15,7 +15,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file that tells test suites where a node listens: named by the program and its pid, gone when the node is. */
+/**
+ * The file that tells test suites where a node listens. It is named after the program and its pid, and deleted on
+ * shutdown.
+ */
 public final class PortsFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortsFile.class);
 
@@ -25,10 +28,10 @@ public final class PortsFile implements AutoCloseable {
         this.file = file;
     }
 
-    /** host:port of each listener; empty where there is none. */
+    /** host:port of each listener; empty if there is none. */
     public record Listeners(String clients, String monitoring, String cluster, String webSocket, String leafNodes) {}
 
-    /** A directory that can't be written is reported in the log; the node goes on. */
+    /** A failure to write the file is logged and doesn't stop the node. */
     public static PortsFile write(Path directory, String program, Listeners listeners) {
         Path file = directory.resolve(program + "_" + ProcessHandle.current().pid() + ".ports");
         try {
@@ -72,7 +75,9 @@ public final class PortsFile implements AutoCloseable {
         return urls;
     }
 
-    /** The IPv4 addresses of this machine, the oldest interface's first: bridges for containers come later. The loopback's is last. */
+    /**
+     * This machine's IPv4 addresses, oldest interface first, so that container bridges come later. Loopback is last.
+     */
     public static List<String> interfaces() {
         List<String> addresses = new ArrayList<>();
         try {

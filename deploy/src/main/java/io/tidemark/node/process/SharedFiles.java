@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The files that other programs read: the log, the pid file and the ports file. The launcher sets a umask that keeps all new files
- * to their owner, for the store's sake; these get the permissions of the umask that it was started with.
+ * Creates the files that other programs read: the log, the pid file and the ports file. To protect the store, the
+ * launcher sets a umask that makes new files private to their owner; these files get their permissions from the
+ * original umask instead.
  */
 public final class SharedFiles {
     private SharedFiles() {}
 
-    /** Leaves a file that exists as it is. */
+    /** Leaves an existing file unchanged. */
     public static void create(Path file) throws IOException {
         String umask = System.getProperty("tidemark.umask", "");
         if (umask.matches("[0-7]{1,4}") && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process's signals. Java has them only in {@code sun.misc}, which the compiler warns of; so they are reached by name.
+ * Installs signal handlers. Java offers them only in {@code sun.misc}, which causes compiler warnings, so this class
+ * uses reflection.
  */
 public final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
@@ -14,8 +15,8 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Whether the signal has come and its action hasn't ended. The JVM takes signals in the order of their numbers, but runs
-     * their actions side by side.
+     * Whether a handler for the signal is running. The JVM dispatches signals in numerical order, but runs their
+     * handlers concurrently.
      */
     public static boolean isHandling(String name) {
         return Thread.getAllStackTraces().keySet().stream()

@@ -2,17 +2,19 @@ package io.tidemark.node.process;
 
 import java.util.concurrent.Semaphore;
 
-/** Threads that do nothing but keep their places within the system's limit for others. */
+/**
+ * Idle threads that reserve slots in the operating system's thread limit, to be released when other threads need them.
+ */
 final class SpareThreads {
     private final Semaphore leave = new Semaphore(0);
     private final Semaphore left = new Semaphore(0);
     private int count;
 
-    /** False where the system grants fewer. */
+    /** Returns false if the system grants fewer threads. */
     boolean take(int wanted) {
         try {
             for (; count < wanted; count++) {
-                // Not of DaemonThreads: a refusal is an answer here, and tears nothing.
+                // Not from DaemonThreads: failing to start is an expected result here, and corrupts no state.
                 Thread spare = new Thread(this::stay, "spare");
                 spare.setDaemon(true);
                 spare.start();

@@ -1,6 +1,6 @@
 package io.tidemark.node.process;
 
-/** The node can't start; the message is the line that a user reads. */
+/** The node can't start. The message is shown to the user. */
 public final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,7 @@
-/** The operating system process: signals, the log, files for other programs, and fatal errors. */
+/**
+ * Process-level concerns: signals, logging, files for other programs, and the handling of fatal errors and memory
+ * exhaustion.
+ */
 @NullMarked
 package io.tidemark.node.process;
 

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in the system account: it answers what operators ask there, and tells of its clients and of itself. Made
- * before the gateway, which tells it of its sessions; nothing happens before {@link #start}.
+ * This node's services in the system account: answers operators' requests, and publishes events about the node and its
+ * clients. Created before the gateway, which reports its sessions to it; inactive until {@link #start}.
  */
 public final class SystemAccount implements SessionListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SystemAccount.class);
@@ -37,18 +37,21 @@ public final class SystemAccount implements SessionListener, AutoCloseable {
 
     private record Parts(AccountTraffic use, SystemMessages messages, SystemRequests requests, SystemEvents events) {}
 
-    /** {@code threads} build the pages that are asked for. */
+    /** {@code threads} builds the responses to monitoring requests. */
     public SystemAccount(MonitoringExecutor threads) {
         this.threads = threads;
     }
 
-    /** From here on the node is heard there. {@code reload} reads the configuration again, and says what is wrong with it. */
+    /**
+     * Starts answering requests and publishing events. {@code reload} reloads the configuration and returns the error,
+     * if any.
+     */
     public void start(
             Supplier<NodeConfig> configured,
             NodeFacts facts,
             Gateway gateway,
             AccountTraffic use,
-            MonitoringEndpoints pages,
+            MonitoringEndpoints endpoints,
             Supplier<Optional<String>> reload) {
         NodeConfig config = configured.get();
         NodeConfig.Cluster cluster = config.cluster();
@@ -64,7 +67,7 @@ public final class SystemAccount implements SessionListener, AutoCloseable {
                 config.authorization().systemAccount(),
                 () -> configured.get().jetStream(),
                 use);
-        SystemRequests requests = new SystemRequests(gateway, messages, pages, threads, reload);
+        SystemRequests requests = new SystemRequests(gateway, messages, endpoints, threads, reload);
         SystemEvents events = new SystemEvents(messages, use);
         requests.start();
         gateway.router().description(messages::server);
@@ -82,7 +85,10 @@ public final class SystemAccount implements SessionListener, AutoCloseable {
                 COUNTS_EVERY);
     }
 
-    /** A failure is logged, and doesn't end it: by itself the timer would never run the task again. */
+    /**
+     * Runs the task periodically. Failures are caught and logged, because the scheduler would otherwise cancel the
+     * task.
+     */
     private void repeat(Runnable task, Duration first, Duration every) {
         Runnable guarded = () -> {
             try {
@@ -94,7 +100,7 @@ public final class SystemAccount implements SessionListener, AutoCloseable {
         ticker.scheduleWithFixedDelay(guarded, first.toNanos(), every.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Says that the node is leaving: {@code LAMEDUCK} or {@code SHUTDOWN}. */
+    /** Announces that the node is leaving: {@code LAMEDUCK} or {@code SHUTDOWN}. */
     public void leaving(String how) {
         Parts all = parts;
         if (all != null) {

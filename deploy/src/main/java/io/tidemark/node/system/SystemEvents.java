@@ -9,7 +9,7 @@ import io.tidemark.storage.Bytes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Tells the system account of clients that come and go. Called on their event loops. */
+/** Publishes client connect and disconnect events in the system account. Called on the clients' event loops. */
 final class SystemEvents {
     private final SystemMessages messages;
     private final AccountTraffic use;
@@ -38,7 +38,7 @@ final class SystemEvents {
         messages.publish("$SYS.ACCOUNT." + account + "." + what, event);
     }
 
-    /** How many connections the account has now. Not of the account of clients without one: nobody manages that. */
+    /** Publishes the account's current connection count, except for the default account, which is unmanaged. */
     void counts(String account) {
         if (account.equals("$G")) {
             return;

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** What this node says in the system account: each message names the server and counts on. Any thread. */
+/**
+ * Builds and sends this node's messages in the system account. Each message carries the server's identity and a
+ * sequence number. Any thread.
+ */
 final class SystemMessages {
     private static final int EVENT_ID_LENGTH = 22;
 
@@ -60,19 +63,19 @@ final class SystemMessages {
         return server.clusterName();
     }
 
-    /** The fields that name this server. */
+    /** Writes the fields that identify this server. */
     void server(Json json) {
         server.write(json, jetStream.get().enabled(), sequence.incrementAndGet(), nowNanos());
         json.textsIfAny("tags", jetStream.get().tags());
     }
 
-    /** The shortest answer there is: which server this is. */
+    /** The minimal response: only this server's identity. */
     Bytes identity() {
         return Json.object(json ->
                 json.text("name", server.name()).text("host", server.host()).text("id", server.id()));
     }
 
-    /** False where a request's filters name other servers. */
+    /** Whether this server matches the request's filters. */
     boolean isMeant(Map<String, String> options, List<String> tags) {
         boolean isExact = options.getOrDefault("exact_match", "").equals("true");
         return fits(options.get("server_name"), server.name(), isExact)
@@ -90,7 +93,7 @@ final class SystemMessages {
         gateway.outbox().deliver(to, subject, null, subject, "", Bytes.EMPTY, payload);
     }
 
-    /** Says it in the system account, if a subscriber, a stream or an importing account takes it. */
+    /** Publishes in the system account, if a subscriber, a stream or an importing account would receive the message. */
     void publish(String subject, Supplier<Bytes> payload) {
         if (gateway.outbox().isTaken(account, subject)) {
             gateway.outbox().publish(account, subject, payload.get());
@@ -101,7 +104,7 @@ final class SystemMessages {
         return new Event(RandomName.of(EVENT_ID_LENGTH), nowNanos(), server.domain());
     }
 
-    /** How many connections the account has here; empty where it has none. */
+    /** The account's connection count on this node, as an event; empty if it has no connections. */
     Optional<Bytes> connections(String of) {
         Use counts = use.recent(of);
         return counts.connections() == 0 ? Optional.empty() : Optional.of(connections(of, counts));

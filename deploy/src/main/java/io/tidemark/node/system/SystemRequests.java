@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what operators ask under {@code $SYS.REQ.}: this node's monitoring pages, an account's part of them, and orders to
- * close a client. Each node answers; clients of the system account may ask for everything, others for their own account.
+ * Answers requests under {@code $SYS.REQ.}: this node's monitoring data, one account's share of it, and commands such
+ * as closing a client. Every node answers. Clients of the system account may ask about everything, other clients only
+ * about their own account.
  */
 final class SystemRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SystemRequests.class);
@@ -37,7 +38,7 @@ final class SystemRequests {
     private static final List<String> OF_EVERY_ACCOUNT =
             List.of(SERVER + "PING.CONNZ", ACCOUNT + "PING.CONNZ", ACCOUNT + "PING.STATZ");
 
-    /** How pages call what requests name otherwise. */
+    /** Maps option names in requests to the endpoints' query parameter names. */
     private static final Map<String, String> OPTION_NAMES = Map.of(
             "subscriptions", "subs",
             "account", "acc",
@@ -49,26 +50,26 @@ final class SystemRequests {
 
     private final Gateway gateway;
     private final SystemMessages messages;
-    private final MonitoringEndpoints pages;
+    private final MonitoringEndpoints endpoints;
     private final MonitoringExecutor threads;
     private final Supplier<Optional<String>> reload;
     private final Set<String> served = ConcurrentHashMap.newKeySet();
 
-    /** {@code threads} build the pages. */
+    /** {@code threads} builds the responses. */
     SystemRequests(
             Gateway gateway,
             SystemMessages messages,
-            MonitoringEndpoints pages,
+            MonitoringEndpoints endpoints,
             MonitoringExecutor threads,
             Supplier<Optional<String>> reload) {
         this.gateway = gateway;
         this.messages = messages;
-        this.pages = pages;
+        this.endpoints = endpoints;
         this.threads = threads;
         this.reload = reload;
     }
 
-    /** From here on requests in the system account are answered. */
+    /** Starts answering requests in the system account. */
     void start() {
         served.add(messages.account());
         InternalSubscriber subscriber =
@@ -83,7 +84,7 @@ final class SystemRequests {
         }
     }
 
-    /** An account has clients: they may ask about it. */
+    /** Called when an account has clients, so that they can ask about their own account. */
     void serve(String account) {
         if (served.add(account)) {
             InternalSubscriber subscriber =
@@ -145,14 +146,14 @@ final class SystemRequests {
             case "KICK" -> kick(request, options);
             case "RELOAD" -> reload(request);
             default -> {
-                MonitoringResponse page = pages.find(name.toLowerCase(Locale.ROOT));
+                MonitoringResponse page = endpoints.find(name.toLowerCase(Locale.ROOT));
                 if (page == null) {
                     fail(messages.account(), request, 501, name + " is not supported");
                 } else {
                     Query query = query(options, name.equals("HEALTHZ"));
                     if (!name.equals("JSZ")
                             || !query.flag("leader-only")
-                            || pages.jetStream().isMetaLeader()) {
+                            || endpoints.jetStream().isMetaLeader()) {
                         data(messages.account(), request, json -> page.write(json, query));
                     }
                 }
@@ -160,9 +161,9 @@ final class SystemRequests {
         }
     }
 
-    /** What dashboards need every few seconds. */
+    /** The statistics that dashboards poll every few seconds. */
     Bytes statsz() {
-        return Json.object(json -> json.object("server", messages::server).object("statsz", pages.node()::statsz));
+        return Json.object(json -> json.object("server", messages::server).object("statsz", endpoints.node()::statsz));
     }
 
     private void kick(Message request, Map<String, String> options) {
@@ -178,7 +179,7 @@ final class SystemRequests {
         }
     }
 
-    /** Each node by itself: nobody reloads all of them by one request. */
+    /** A reload must address one server by its id; a single request can't reload all nodes. */
     private void reload(Message request) {
         String problem = request.subject().startsWith(SERVER + "PING")
                 ? "RELOAD is for one server: ask it by its id"
@@ -191,11 +192,11 @@ final class SystemRequests {
         }
     }
 
-    /** {@code wanted} is empty where all accounts are asked about. */
+    /** {@code wanted} is empty for a request about all accounts. */
     private void ofAccount(String from, Message request, String wanted, String name, Map<String, String> options) {
         Map<String, String> limited = new HashMap<>(options);
         if (!wanted.isEmpty()) {
-            // Pages take the account under either name.
+            // Endpoints accept the account under either name.
             limited.put("account", wanted);
             limited.put("acc", wanted);
         }
@@ -204,33 +205,36 @@ final class SystemRequests {
                 if (name.equals("SUBSZ")) {
                     limited.put("subscriptions", "true");
                 }
-                MonitoringResponse page = pages.find(name.toLowerCase(Locale.ROOT));
+                MonitoringResponse page = endpoints.find(name.toLowerCase(Locale.ROOT));
                 if (page != null) {
                     data(from, request, json -> page.write(json, query(limited, false)));
                 }
             }
             case "STATZ" -> {
                 if (wanted.isEmpty()) {
-                    data(from, request, json -> pages.accounts().accstatz(json, query(limited, false)));
+                    data(from, request, json -> endpoints.accounts().accstatz(json, query(limited, false)));
                 } else {
-                    data(from, request, json -> pages.accounts().statz(json, wanted));
+                    data(from, request, json -> endpoints.accounts().statz(json, wanted));
                 }
             }
             case "INFO" -> {
-                if (pages.accounts().exists(wanted)) {
-                    data(from, request, json -> pages.accounts().info(json, wanted));
+                if (endpoints.accounts().exists(wanted)) {
+                    data(from, request, json -> endpoints.accounts().info(json, wanted));
                 } else {
                     fail(from, request, 500, "Account " + wanted + " does not exist");
                 }
             }
-            case "JSZ" -> data(from, request, json -> pages.jetStream().account(json, wanted));
+            case "JSZ" -> data(from, request, json -> endpoints.jetStream().account(json, wanted));
             case "CONNS" ->
                 messages.connections(wanted).ifPresent(event -> messages.reply(from, request.reply(), event));
             default -> fail(from, request, 501, name + " is not supported");
         }
     }
 
-    /** Subscriptions in the system account that match a subject and, behind a blank, a queue group. */
+    /**
+     * Counts the subscriptions in the system account that match the payload: a subject, optionally followed by a space
+     * and a queue group.
+     */
     private long subscribers(Bytes payload) {
         String[] wanted = payload.utf8().strip().split("\\s+", 2);
         return gateway.sessions().open().stream()

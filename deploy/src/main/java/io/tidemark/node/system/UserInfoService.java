@@ -8,7 +8,7 @@ import io.tidemark.gateway.subject.interest.InternalService;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Tells clients who they are and what they may do. Every account has it. */
+/** Tells a client its user, account and permissions. Available in every account. */
 final class UserInfoService implements InternalService {
     static final String SUBJECT = "$SYS.REQ.USER.INFO";
 

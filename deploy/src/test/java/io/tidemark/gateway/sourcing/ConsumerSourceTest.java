@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Streams that are copied through a consumer: what is stored here goes there. */
+/** Tests mirrors and sources that read through a consumer: a message stored in the copy is acked in the origin. */
 final class ConsumerSourceTest {
     private static final String CONSUMER =
             "{\"stream_name\":\"Q\",\"config\":{\"durable_name\":\"C\",\"deliver_subject\":\"to.copy\",\"ack_policy\":\"%s\"}}";
@@ -44,7 +44,7 @@ final class ConsumerSourceTest {
     }
 
     @Test
-    void aConsumerThatDoesNotSuitIsNamed(@TempDir Path directory) throws IOException {
+    void anUnsuitableConsumerIsReported(@TempDir Path directory) throws IOException {
         try (RunningNode node = new RunningNode(directory);
                 RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
             queue(client, "explicit");
@@ -85,7 +85,7 @@ final class ConsumerSourceTest {
     }
 
     @Test
-    void aMirrorAcksNothingOfALaterQueueThatItHasNoPlaceFor(@TempDir Path directory) throws IOException {
+    void aMirrorAcksNoMessagesOfARecreatedQueueAtSequencesItHasUsed(@TempDir Path directory) throws IOException {
         try (RunningNode node = new RunningNode(directory);
                 RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
             queue(client, "flow_control");
@@ -102,7 +102,7 @@ final class ConsumerSourceTest {
     }
 
     @Test
-    void anotherSourceOfTheSameOriginCostsNoBacklog(@TempDir Path directory) throws IOException {
+    void addingASourceOfTheSameOriginLosesNoBacklog(@TempDir Path directory) throws IOException {
         try (RunningNode node = new RunningNode(directory);
                 RawClient client = node.connect(RunningNode.WITH_STREAMS)) {
             String copy =
@@ -132,7 +132,7 @@ final class ConsumerSourceTest {
         }
     }
 
-    /** The stream's info, once it has the text. */
+    /** Returns the stream's info once it contains the text. */
     private static String shown(RawClient client, String stream, String text) throws IOException {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         String info = "";

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Streams of one account that copy another one's. */
+/** Tests streams that mirror or source a stream of another account. */
 final class SourceResolverTest {
     private static final String EXTERNAL = "\"external\":{\"api\":\"%s\",\"deliver\":\"from.a\"}";
 
     @Test
-    void aStreamIsCopiedWhereTheOtherAccountSharesItsApi(@TempDir Path directory) throws IOException {
+    void aStreamIsCopiedIfTheOtherAccountExportsItsApi(@TempDir Path directory) throws IOException {
         try (RunningNode node = new RunningNode(directory)) {
             assertThat(node.reload(
                             "A { jetstream: enabled,",
@@ -49,7 +49,7 @@ final class SourceResolverTest {
         "CONSUMER.CREATE.O.*.o.1, ''",
         "CONSUMER.CREATE.O.*.o.1, o.2"
     })
-    void anotherVerbStreamOrFilterOpensNothing(String exported, String filter, @TempDir Path directory)
+    void anExportOfAnotherVerbStreamOrFilterGivesNoAccess(String exported, String filter, @TempDir Path directory)
             throws IOException {
         try (RunningNode node = new RunningNode(directory)) {
             assertThat(node.reload(
@@ -78,7 +78,7 @@ final class SourceResolverTest {
         return "{\"name\":\"" + name + "\",\"sources\":[{\"name\":\"O\"," + EXTERNAL.formatted(api) + "}]}";
     }
 
-    /** The stream's info, once it has the text. */
+    /** Returns the stream's info once it contains the text. */
     private static String shown(RawClient client, String stream, String text) throws IOException {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         String info = "";

@@ -28,9 +28,9 @@ class AccessControlTest {
         return Main.read(CommandLine.parse("-c", file.toString()));
     }
 
-    /** Else each reload would ask the auth service about all clients. */
+    /** Otherwise every reload would query the auth service for all clients. */
     @Test
-    void clientsAreJudgedAnewOnlyByOtherRules() throws IOException {
+    void clientsAreReauthenticatedOnlyIfTheAuthSettingsChange() throws IOException {
         NodeConfig config = read(USERS);
         AccessControl access = new AccessControl(config, NodeFacts.of(config));
         Object before = access.authenticator(config);

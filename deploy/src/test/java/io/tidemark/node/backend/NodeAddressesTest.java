@@ -10,7 +10,7 @@ import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
 import org.junit.jupiter.api.Test;
 
-/** Which of its addresses a node tells others that was told none. */
+/** The address that a node advertises if none is configured. */
 class NodeAddressesTest {
     private static final String OUTWARD = PortsFile.interfaces().get(0);
 
@@ -20,18 +20,18 @@ class NodeAddressesTest {
     }
 
     @Test
-    void aRouteToItselfOverTheLoopbackDoesNotHideTheWayToTheOthers() {
+    void aLoopbackRouteToItselfDoesNotHideTheInterfaceToOtherNodes() {
         assertThat(hostWith("nats://127.0.0.1:6222,nats://" + OUTWARD + ":6222"))
                 .isEqualTo(OUTWARD);
     }
 
     @Test
-    void nodesOfOneMachineMeetOnItsLoopback() {
+    void nodesOnOneMachineUseLoopback() {
         assertThat(hostWith("nats://127.0.0.1:6222,nats://127.0.0.1:6223")).isEqualTo("127.0.0.1");
     }
 
     @Test
-    void anAdvertisedClientAddressStaysWhereTheHostOfRoutesIsCorrected() {
+    void anAdvertisedClientAddressIsKeptWhenTheRouteHostIsCorrected() {
         Announcement said = new Announcement(
                 new PeerId("a", "1"),
                 "",

@@ -13,7 +13,7 @@ class ReadinessTest {
     private final Readiness readiness = new Readiness();
 
     @Test
-    void theListenerStaysShutUntilNothingIsMissing() {
+    void theListenerStaysClosedUntilNothingIsMissing() {
         Deque<String> missing = new ArrayDeque<>(List.of("a leader", "a leader", "2 streams", "1 stream", ""));
 
         readiness.await(missing::poll, Duration.ofDays(1));
@@ -22,7 +22,7 @@ class ReadinessTest {
     }
 
     @Test
-    void whatDoesNotGetOnIsNotWaitedForForEver() {
+    void aWaitWithoutProgressTimesOut() {
         AtomicInteger looks = new AtomicInteger();
 
         readiness.await(
@@ -37,7 +37,7 @@ class ReadinessTest {
     }
 
     @Test
-    void aNodeThatIsToEndWaitsForNothing() {
+    void aNodeThatIsShuttingDownDoesNotWait() {
         readiness.cancel();
 
         readiness.await(() -> "a leader", Duration.ofDays(1));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ShutdownLeadershipTransferTest {
     @Test
-    void aNodeThatHasJustRestartedLeadsOnlyWhereNoOtherCan() {
+    void aNodeThatHasJustRestartedIsChosenOnlyIfNoOtherCanLead() {
         ShutdownLeadershipTransfer handOver = new ShutdownLeadershipTransfer();
         handOver.linked(Set.of("n2"));
         handOver.linked(Set.of("n3"));

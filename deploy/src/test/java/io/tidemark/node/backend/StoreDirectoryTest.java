@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No start deletes what it can't account for. */
+/** Startup never deletes files that it can't account for. */
 class StoreDirectoryTest {
     @TempDir
     Path root;
 
     @ParameterizedTest
     @ValueSource(strings = {"CURRENT", "MANIFEST"})
-    void aSingleNodeRefusesEachStartWithoutAFileThatListsTheOthers(String lost) throws IOException {
+    void aStandaloneNodeRefusesEveryStartIfAStoreMetadataFileIsMissing(String lost) throws IOException {
         List<String> tables = fillAndLose(lost);
 
         for (int start = 0; start < 2; start++) {
@@ -36,7 +36,7 @@ class StoreDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CURRENT", "MANIFEST"})
-    void aClusterNodeSetsSuchAStoreAsideAsItIs(String lost) throws IOException {
+    void aClusterNodeMovesAStoreWithAMissingMetadataFileAsideUnchanged(String lost) throws IOException {
         List<String> tables = fillAndLose(lost);
 
         for (int start = 0; start < 2; start++) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file in which something went wrong is read, or refused with what is wrong: by nothing else, and soon. */
+/**
+ * A corrupted configuration file is either parsed or rejected with a {@code ConfigException}, quickly and without any
+ * other exception.
+ */
 class ConfigFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 500);
     private static final long MAX_BYTES = 16 << 20;
@@ -99,7 +102,7 @@ class ConfigFuzzTest {
         }
     }
 
-    /** Measures a second time where it takes much: the classes that the first reading loads don't count. */
+    /** Measures again if the first reading exceeds the bound, so that class loading doesn't count. */
     private void readWithinBound(String text) throws IOException {
         if (allocated(text) > MAX_BYTES) {
             assertThat(allocated(text)).as("bytes for %s", text).isLessThan(MAX_BYTES);
@@ -117,7 +120,7 @@ class ConfigFuzzTest {
         try {
             NodeConfig.read(CommandLine.parse("-c", file.toString()), Map.of(), NodeConfig.Defaults.ORIGINAL);
         } catch (ConfigException refused) {
-            // With what is wrong.
+            // The expected way to reject a file.
         } catch (RuntimeException | StackOverflowError escaped) {
             throw new AssertionError("for " + text.substring(0, Math.min(text.length(), 3000)), escaped);
         }

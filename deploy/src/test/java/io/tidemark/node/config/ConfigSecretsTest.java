@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A password is what was written, wherever it comes from and however the file was saved; a missing one opens no door. */
+/**
+ * A password is used exactly as written, whatever its source or the file's encoding. An empty one doesn't disable
+ * authentication.
+ */
 class ConfigSecretsTest {
     @TempDir
     Path directory;
@@ -50,13 +53,13 @@ class ConfigSecretsTest {
                 "x # y",
                 "$2b$11$abcdefghijklmnopqrstuv"
             })
-    void aSecretOfTheEnvironmentIsTakenAsWritten(String secret) throws IOException {
+    void aSecretFromTheEnvironmentIsTakenAsWritten(String secret) throws IOException {
         assertThat(password("authorization { user: a, password: $PW }", Map.of("PW", secret)))
                 .isEqualTo(secret);
     }
 
     @Test
-    void aSecretOfTheFileMayLookLikeANumber() throws IOException {
+    void aSecretInTheFileMayLookLikeANumber() throws IOException {
         assertThat(password("authorization { user: a, password: 0123 }", Map.of()))
                 .isEqualTo("0123");
         assertThat(password("authorization { user: a, password: \"1 2\" }", Map.of()))
@@ -80,13 +83,13 @@ class ConfigSecretsTest {
     }
 
     @Test
-    void aCycleOfVariablesIsNamed() {
+    void aCycleOfVariablesIsReported() {
         assertThatThrownBy(() -> read("server_name: $A", Map.of("A", "$B", "B", "$A")))
                 .hasMessageContaining("variable reference cycle for 'A'");
     }
 
     @Test
-    void noSecretIsInWhatALogMayShow() throws IOException {
+    void loggableTextContainsNoSecrets() throws IOException {
         NodeConfig config = read("""
             authorization { users: [{user: a, password: hush1}] }
             accounts { B { users: [{user: b, password: hush2}] } }
@@ -98,7 +101,7 @@ class ConfigSecretsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aByteOrderMarkSaysHowTheFileWasSaved(String charset) throws IOException {
+    void aByteOrderMarkSelectsTheEncoding(String charset) throws IOException {
         byte[] file = "\ufeffserver_name: käse\r\nport: 1\r\n".getBytes(Charset.forName(charset));
 
         NodeConfig config = read(file, Map.of());

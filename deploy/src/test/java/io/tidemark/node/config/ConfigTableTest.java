@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The documented configuration keys are the code's. {@code -Dconfiguration.rewrite=true} writes them anew. */
+/**
+ * Checks that the tables in docs/configuration.md match the code. {@code -Dconfiguration.rewrite=true} regenerates
+ * them.
+ */
 class ConfigTableTest {
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final String BEGIN = "<!-- keys: begin -->\n";
     private static final String END = "<!-- keys: end -->";
 
     @Test
-    void thePagesTablesAreTheCodes() throws IOException {
+    void theDocumentedTablesMatchTheCode() throws IOException {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
@@ -41,7 +44,7 @@ class ConfigTableTest {
         for (Row<?> row : block.rows()) {
             if (row.support() == Support.USED) {
                 String names = row.names().stream().map(ConfigTableTest::code).collect(Collectors.joining(", "));
-                section.append("| " + names + " | " + row.fallback() + " | " + row.sentence() + " |\n");
+                section.append("| " + names + " | " + row.defaultText() + " | " + row.description() + " |\n");
             }
         }
         return section + list(block, Support.IGNORED, "Accepted without effect, with a warning: ")

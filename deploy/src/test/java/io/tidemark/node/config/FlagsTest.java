@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What each flag of the command line changes. */
+/** The effect of each command-line flag. */
 class FlagsTest {
-    /** Not read into a configuration: {@code MainTest} and {@code ProgramTest} have them. */
+    /** Flags that don't set configuration values; {@code MainTest} and {@code ProgramTest} cover them. */
     private static final Set<String> COMMANDS = Set.of("c", "t", "sl", "v", "h", "help_tls");
 
     private static final Map<String, Function<NodeConfig, Object>> EFFECTS = effects();
@@ -99,7 +99,7 @@ class FlagsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-s", "-r x", "--profile 1"})
-    void whatIsNotSupportedIsRefusedByName(String line) {
+    void anUnsupportedFlagIsRefusedByName(String line) {
         assertThatThrownBy(() -> read(line))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("flag -" + line.replaceFirst("^-+", "").split(" ")[0] + " is not supported yet");

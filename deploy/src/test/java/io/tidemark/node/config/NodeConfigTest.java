@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigTest {
-    /** The JWT of an operator whose key nobody has. */
+    /** The JWT of an operator whose private key was discarded. */
     private static final String OPERATOR =
             "eyJ0eXAiOiJKV1QiLCJhbGciOiJlZDI1NTE5LW5rZXkifQ.eyJqdGkiOiJYIiwiaWF0IjoxNzk3NjE3MDIwLCJpc"
                     + "3MiOiJPQUczR1haVlhaQURPSDNDQ0JYSFQ0QzdOQk5WTlVVMlhPSUJSRU9TRloyNzNXTERHNzdTMjNXSiIsIm5hb"
@@ -46,7 +46,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void aClustersMessagesFitIntoItsLinks() throws IOException {
+    void maxPayloadInAClusterMustFitItsRoutes() throws IOException {
         String large = "max_payload: 100MB, max_pending: 200MB\n";
 
         assertThat(read(large).limits().maxPayload()).isEqualTo(100 << 20);
@@ -55,7 +55,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void withoutAnythingItIsTheOriginalsDefaults() {
+    void theDefaultsMatchNatsServer() {
         NodeConfig config = NodeConfig.read(CommandLine.parse(), Map.of(), NodeConfig.Defaults.ORIGINAL);
 
         assertThat(config.client()).isEqualTo(new NodeConfig.Listen("0.0.0.0", 4222));
@@ -65,7 +65,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void tidemarkHasItsStoreOn() {
+    void tidemarkEnablesJetStreamByDefault() {
         NodeConfig config = NodeConfig.read(CommandLine.parse(), Map.of(), NodeConfig.Defaults.STORE);
 
         assertThat(config.jetStream().enabled()).isTrue();
@@ -111,7 +111,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void theFileOfTheJavaScriptTestsIsTaken() throws IOException {
+    void theConfigurationOfTheJavaScriptTestsIsAccepted() throws IOException {
         NodeConfig config = read("""
             host: 127.0.0.1
             port: -1
@@ -176,7 +176,7 @@ class NodeConfigTest {
         leafnodes { remotes: [{url: "hub", nkey: SUAHP2LAGFBQVW3T7Y3KLTPEHO34JKPXUNY25SYDF4ZEVBJAIR7U36P2PI, creds: "x"}] } | Remote leafnode can not have both creds and nkey defined
         leafnodes { port: 1, authorization { account: X } } | cannot find local account "X" specified in leafnode authorization
         """)
-    void aMistakeIsNamedWithItsPlace(String text, String message) {
+    void anErrorIsReportedWithItsPosition(String text, String message) {
         assertThatThrownBy(() -> read(text + "\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
@@ -193,7 +193,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void aPayloadWithoutALimitHasThatOfWhatMayWait() throws IOException {
+    void anUnlimitedMaxPayloadIsCappedByMaxPending() throws IOException {
         assertThat(read("max_payload: -1").limits().maxPayload()).isEqualTo(64 << 20);
     }
 
@@ -217,14 +217,14 @@ class NodeConfigTest {
     }
 
     @Test
-    void whatIsSwitchedOffNeedNotBeSupported() throws IOException {
+    void anUnsupportedKeyMayBeSetToFalse() throws IOException {
         assertThat(read("syslog: false\nno_system_account: false\nproxy_protocol: off\n")
                         .warnings())
                 .isEmpty();
     }
 
     @Test
-    void whereOnlyTheSystemAccountHasUsersTheDefaultOneIsOpen() throws IOException {
+    void theDefaultAccountIsOpenIfOnlyTheSystemAccountHasUsers() throws IOException {
         String system = "accounts { $SYS { users: [{user: s, password: p}] } }\n";
 
         assertThat(read(system).authorization().isDefaultAccountOpen()).isTrue();
@@ -242,22 +242,22 @@ class NodeConfigTest {
     }
 
     @Test
-    void allMistakesAreReportedTogether() {
+    void allErrorsAreReportedTogether() {
         assertThatThrownBy(() -> read("foo: 1\nbar: 2\n"))
                 .hasMessageContaining("t.conf:1:0: unknown field \"foo\"")
                 .hasMessageContaining("t.conf:2:1: unknown field \"bar\"");
     }
 
     @Test
-    void theDigestIsThatOfTheValues() throws IOException {
+    void theDigestDependsOnlyOnTheValues() throws IOException {
         assertThat(read("port = 4333").files().digest())
                 .isEqualTo(read("# layout\nport:   4333\n").files().digest())
                 .isEqualTo("sha256:" + sha256("{\"port\":4333}\n"));
     }
 
-    /** As {@code nats-server -t} tells them. */
+    /** The expected digests are those printed by {@code nats-server -t}. */
     @Test
-    void theDigestIsTheOriginals() throws IOException {
+    void theDigestMatchesNatsServer() throws IOException {
         assertThat(read("port: 4333\nauthorization { timeout: 2.0 }\n").files().digest())
                 .isEqualTo("sha256:512455a845a67d81256189f9989ee57e6abfb61188ea9a6a3257fa91ba495168");
         assertThat(read("port: 4333\nauthorization { timeout: 0.5 }\n").files().digest())
@@ -299,13 +299,13 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-x", "--nothing"})
-    void anUnknownFlagIsNamedWithOneDash(String flag) {
+    void anUnknownFlagIsReportedWithOneDash(String flag) {
         assertThatThrownBy(() -> CommandLine.parse(flag))
                 .hasMessage("flag provided but not defined: -" + flag.replaceFirst("^--?", ""));
     }
 
     @Test
-    void aFlagWithoutItsValueIsNamed() {
+    void aFlagWithoutItsValueIsReported() {
         assertThatThrownBy(() -> CommandLine.parse("-p")).hasMessage("flag needs an argument: -p");
         assertThatThrownBy(() -> CommandLine.parse("-p", "x"))
                 .hasMessage("invalid value \"x\" for flag -p: parse error");
@@ -322,13 +322,13 @@ class NodeConfigTest {
     }
 
     @Test
-    void browsersMayHaveAUserOfTheirOwn() throws IOException {
+    void webSocketClientsMayHaveTheirOwnUser() throws IOException {
         NodeConfig.WebSocket webSocket = Objects.requireNonNull(
                 read("websocket { port: 8080, no_tls: true, authorization { user: page, password: pw } }")
                         .webSocket());
 
         assertThat(webSocket.users()).isEqualTo(new NodeConfig.ListenerUsers("page", "pw", "", ""));
-        assertThat(webSocket.users().areOthers()).isTrue();
+        assertThat(webSocket.users().overridesDefaults()).isTrue();
         assertThat(webSocket.users().toString()).doesNotContain("pw");
         assertThatThrownBy(() -> read("""
             authorization { users: [ { user: a, password: b } ] }
@@ -337,7 +337,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void aServiceMayDecideWhoComesIn() throws IOException {
+    void anAuthCalloutCanBeConfigured() throws IOException {
         String issuer = "ACLUYUNIB5EWYXJOEEZ4SEJQHFQDK6SW5HXEXMLJQMKFM6LQMJDQHTSF";
 
         assertThat(read("authorization { auth_callout { issuer: " + issuer + ", users: [ auth ] } }")
@@ -359,14 +359,14 @@ class NodeConfigTest {
         authorization { auth_callout { issuer: ACLUYUNIB5EWYXJOEEZ4SEJQHFQDK6SW5HXEXMLJQMKFM6LQMJDQHTSF, users: [a] } } | operators do not allow authorization callouts to be configured directly
         leafnodes { port: 1, authorization { users: [{user: a, password: b}] } } | operator mode does not allow specifying users in leafnode config
         """)
-    void besideOperatorsNobodyDecidesWhoComesIn(String text, String message) {
+    void operatorModeRejectsOtherAuthenticationSettings(String text, String message) {
         assertThatThrownBy(() -> read("operator: " + OPERATOR + "\nresolver: MEMORY\n" + text + "\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(message);
     }
 
     @Test
-    void anExportMayLeaveEachAccountItsOwnSubjects() throws IOException {
+    void accountTokenPositionRestrictsEachImporterToItsOwnSubjects() throws IOException {
         String accounts = """
             accounts {
               SHOP { exports: [ { service: "orders.*.new", account_token_position: 2 } ] }

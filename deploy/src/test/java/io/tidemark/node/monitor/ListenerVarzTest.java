@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The fields are those that nats-server 2.15.1 shows of the same files. */
+/** The expected fields are those that nats-server 2.15.1 shows for the same configuration files. */
 class ListenerVarzTest {
     @TempDir
     private Path directory;
@@ -42,7 +42,7 @@ class ListenerVarzTest {
     }
 
     @Test
-    void soAreWebSockets() throws IOException {
+    void webSocketsAreShownAsTheyAreConfigured() throws IOException {
         NodeConfig config = read("websocket { listen: \"127.0.0.1:8080\", no_tls: true, same_origin: true }");
 
         assertThat(Json.object(json -> ListenerVarz.webSocket(json, config)).utf8())

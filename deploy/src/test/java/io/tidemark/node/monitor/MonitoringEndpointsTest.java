@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The pages of a node with a stream and a few clients, field by field beside those of nats-server.
+ * Compares the endpoints of a node with a stream and a few clients, field by field, with those of nats-server.
  *
- * <p>{@code -Dpages.original=CLIENTS_PORT,MONITOR_PORT} records them anew, from a fresh nats-server on this machine with the
- * configuration of {@link RunningNode}.
+ * <p>{@code -Dpages.original=CLIENTS_PORT,MONITOR_PORT} records the responses again, from a fresh local nats-server
+ * with the configuration of {@link RunningNode}.
  */
 class MonitoringEndpointsTest {
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
@@ -81,7 +81,7 @@ class MonitoringEndpointsTest {
         "healthz, 'healthz?account=A&stream=S&consumer=c'",
         "healthz-missing, 'healthz?account=A&stream=NO&details=1'",
     })
-    void pageShowsWhatTheOriginalShows(String name, String path) throws Exception {
+    void anEndpointShowsTheSameFieldsAsNatsServer(String name, String path) throws Exception {
         PageFields ours = PageFields.of(node.get(path).body());
         String original = System.getProperty("pages.original");
         if (original != null) {
@@ -125,7 +125,7 @@ class MonitoringEndpointsTest {
     }
 
     @Test
-    void subscriptionsAreListedWithWhatTheyMatch() throws Exception {
+    void subscriptionsAreListedAndFilteredBySubject() throws Exception {
         assertThat(node.get("subsz?subs=1&test=core.x").body())
                 .contains("\"subject\": \"core.>\"")
                 .doesNotContain("answers.");
@@ -133,7 +133,7 @@ class MonitoringEndpointsTest {
     }
 
     @Test
-    void threadsAreShownWithWhatTheyDo() throws Exception {
+    void threadsAreShownWithTheirStacks() throws Exception {
         assertThat(node.get("stacksz").body())
                 .contains("\"pages", StacksEndpoint.class.getName() + ".answer(StacksEndpoint.java:");
     }

@@ -11,7 +11,7 @@ import io.tidemark.gateway.access.PasswordChecks;
 import io.tidemark.gateway.access.User;
 import io.tidemark.node.Program;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.node.monitor.Monitoring.Answer;
+import io.tidemark.node.monitor.Monitoring.Result;
 import io.tidemark.node.process.StartException;
 import io.tidemark.storage.Bytes;
 import java.io.IOException;
@@ -34,22 +34,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Paths below a base path, as nats-server has them, and what a page's failure looks like. */
+/** The monitoring HTTP server: paths under a base path as in nats-server, authentication and error responses. */
 class MonitoringTest {
     private static final NodeConfig.Listen ANY_PORT = new NodeConfig.Listen("127.0.0.1", -1);
 
     private final AtomicInteger busy = new AtomicInteger();
-    private final CompletableFuture<Answer> busyPage = new CompletableFuture<>();
+    private final CompletableFuture<Result> busyPage = new CompletableFuture<>();
     private final MonitoringExecutor threads = new MonitoringExecutor();
     private final Monitoring monitoring = new Monitoring(ANY_PORT, "x", threads, null, readers(AuthConfig.OPEN));
 
     MonitoringTest() {
-        monitoring.add("/", query -> new Answer(200, "text/html", Bytes.utf8("index")));
-        monitoring.add("/varz", query -> Answer.json(Bytes.utf8("{}")));
+        monitoring.add("/", query -> new Result(200, "text/html", Bytes.utf8("index")));
+        monitoring.add("/varz", query -> Result.json(Bytes.utf8("{}")));
         monitoring.add("/failz", query -> {
             throw new IllegalStateException("why");
         });
-        monitoring.add("/healthz", query -> Answer.json(Bytes.utf8("ok")));
+        monitoring.add("/healthz", query -> Result.json(Bytes.utf8("ok")));
         monitoring.add("/busyz", query -> {
             busy.incrementAndGet();
             return busyPage.join();
@@ -63,7 +63,7 @@ class MonitoringTest {
 
     @AfterEach
     void close() {
-        busyPage.complete(Answer.json(Bytes.utf8("{}")));
+        busyPage.complete(Result.json(Bytes.utf8("{}")));
         monitoring.close();
         threads.close();
     }
@@ -78,7 +78,7 @@ class MonitoringTest {
         "/x/, 404, 404 page not found",
         "/xvarz, 404, 404 page not found",
     })
-    void pagesStandBelowTheBasePath(String path, int status, String body) throws Exception {
+    void endpointsAreServedUnderTheBasePath(String path, int status, String body) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + monitoring.port() + path);
         HttpResponse<String> answer = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
@@ -100,7 +100,7 @@ class MonitoringTest {
     }
 
     @Test
-    void doubledSlashesAndLargeCookiesAreTaken() throws IOException {
+    void doubledSlashesAndLargeCookiesAreAccepted() throws IOException {
         assertThat(get("//x//varz", "Cookie: " + "c".repeat(20_000) + "\r\n"))
                 .startsWith("HTTP/1.1 200")
                 .endsWith("{}");
@@ -108,7 +108,7 @@ class MonitoringTest {
     }
 
     @Test
-    void halfSentRequestsSilenceNothing() throws IOException {
+    void incompleteRequestsDoNotBlockOthers() throws IOException {
         List<Socket> slow = new ArrayList<>();
         try {
             for (int i = 0; i < 20; i++) {
@@ -125,7 +125,7 @@ class MonitoringTest {
     }
 
     @Test
-    void pagesMayNeedAPasswordOrAToken() throws IOException {
+    void endpointsMayRequireAPasswordOrAToken() throws IOException {
         monitoring.reload(null, readers(AuthConfig.of(Map.of("u", new AuthConfig.Login("p", User.of("u", "$G"))))));
 
         assertThat(get("/x/varz", "")).startsWith("HTTP/1.1 401").contains("WWW-Authenticate: Basic");
@@ -143,7 +143,7 @@ class MonitoringTest {
     }
 
     @Test
-    void aPortInUseIsNamed() {
+    void aPortInUseIsReported() {
         NodeConfig.Listen taken = new NodeConfig.Listen("127.0.0.1", monitoring.port());
 
         assertThatThrownBy(() -> new Monitoring(taken, "", threads, null, readers(AuthConfig.OPEN)))
@@ -152,7 +152,7 @@ class MonitoringTest {
     }
 
     @Test
-    void healthIsAnsweredWhileOtherPagesHang() {
+    void healthIsAnsweredWhileOtherEndpointsHang() {
         HttpClient http = HttpClient.newHttpClient();
         Function<String, CompletableFuture<String>> get = page -> http.sendAsync(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitoring.port() + "/x/" + page))

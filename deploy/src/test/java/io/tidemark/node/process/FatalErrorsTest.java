@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class FatalErrorsTest {
-    /** A thread takes more direct memory than there is, while another one would keep the process alive for ever. */
+    /** One thread exhausts direct memory, while another would keep the process alive forever. */
     static final class Program {
         public static void main(String[] arguments) throws InterruptedException {
             FatalErrors.install(new MemoryWatch(System::exit));
@@ -22,7 +22,7 @@ class FatalErrorsTest {
     }
 
     @Test
-    void lackOfDirectMemoryDuringAStartEndsTheProcessWithALineThatSaysSo() throws IOException, InterruptedException {
+    void runningOutOfDirectMemoryDuringStartupIsLoggedAndHaltsTheProcess() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:MaxDirectMemorySize=4m",
@@ -42,7 +42,7 @@ class FatalErrorsTest {
     }
 
     @Test
-    void otherErrorsEndOnlyTheirThread() {
+    void otherErrorsStopOnlyTheirThread() {
         List<Integer> ended = new ArrayList<>();
 
         new FatalErrors(ended::add, error -> false)

@@ -23,12 +23,12 @@ class LogsTest {
     Path directory;
 
     @AfterEach
-    void theBuildsOwnLogAgain() {
+    void restoreTheDefaultLogConfiguration() {
         LoggerContext.getContext(false).reconfigure();
     }
 
     @Test
-    void linesLookLikeTheOriginals() throws IOException {
+    void linesHaveTheFormatOfNatsServer() throws IOException {
         Path file = directory.resolve("node.log");
         Logs.configure(toFile(file));
 
@@ -43,7 +43,7 @@ class LogsTest {
     }
 
     @Test
-    void aClientsWordsMakeNoEntryOfTheirOwn() throws IOException {
+    void textFromAClientCannotForgeALogEntry() throws IOException {
         Path file = directory.resolve("node.log");
         Logs.configure(toFile(file));
 
@@ -53,7 +53,7 @@ class LogsTest {
     }
 
     @Test
-    void aLogThatWasMovedAwayIsMadeAnew() throws IOException {
+    void aLogFileThatWasMovedAwayIsRecreated() throws IOException {
         Path file = directory.resolve("node.log");
         Path old = directory.resolve("node.log.1");
         Logs.configure(toFile(file));
@@ -77,7 +77,7 @@ class LogsTest {
     }
 
     @Test
-    void aLackOfMemoryThatALibraryOnlyWarnsOfIsReported() throws IOException, InterruptedException {
+    void anOutOfMemoryErrorInALibraryWarningIsReported() throws IOException, InterruptedException {
         Path file = directory.resolve("node.log");
         Logs.configure(toFile(file));
         OutOfMemoryError lack = new OutOfMemoryError("direct memory");
@@ -99,7 +99,7 @@ class LogsTest {
                 .doesNotContain("unheard");
     }
 
-    /** In a program of its own, where no logger has been made yet. */
+    /** Runs in a separate process, in which no logger has been created yet. */
     public static void main(String[] file) {
         Logs.configure(toFile(Path.of(file[0])));
         System.gc();
@@ -107,7 +107,7 @@ class LogsTest {
     }
 
     @Test
-    void theConfigurationOutlivesACollectionBeforeTheFirstLogger() throws IOException, InterruptedException {
+    void theConfigurationSurvivesAGarbageCollectionBeforeTheFirstLogger() throws IOException, InterruptedException {
         Path file = directory.resolve("node.log");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process program = new ProcessBuilder(

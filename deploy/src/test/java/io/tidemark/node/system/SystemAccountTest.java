@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What operators ask and hear in the system account. */
+/** Requests and events in the system account. */
 class SystemAccountTest {
     private static RunningNode node;
 
@@ -29,7 +29,7 @@ class SystemAccountTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"VARZ", "CONNZ", "SUBSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "ACCOUNTZ", "JSZ", "HEALTHZ", "RAFTZ"})
-    void everyPageIsAnsweredWithTheServersName(String page) throws Exception {
+    void everyEndpointAnswersWithTheServersName(String page) throws Exception {
         try (RawClient operator = node.connect(RunningNode.SYSTEM)) {
             assertThat(operator.request("$SYS.REQ.SERVER.PING." + page, ""))
                     .startsWith("{\"server\":{\"name\":\"n1\"")
@@ -55,7 +55,7 @@ class SystemAccountTest {
     }
 
     @Test
-    void onlyTheServersThatAreMeantAnswer() throws Exception {
+    void onlyServersThatMatchTheFilterAnswer() throws Exception {
         try (RawClient operator = node.connect(RunningNode.SYSTEM)) {
             operator.send("SUB mine 7\r\n");
             operator.send(
@@ -87,7 +87,7 @@ class SystemAccountTest {
     }
 
     @Test
-    void everybodyMayAskWhoItIs() throws Exception {
+    void everyClientMayRequestItsUserInfo() throws Exception {
         try (RawClient other = node.connect(RunningNode.WITHOUT)) {
             assertThat(other.request("$SYS.REQ.USER.INFO", ""))
                     .contains("\"data\":{\"user\":\"b\",\"account\":\"B\",\"account_name\":\"B\"}}");
@@ -95,7 +95,7 @@ class SystemAccountTest {
     }
 
     @Test
-    void clientsThatComeAndGoAreAnnounced() throws Exception {
+    void connectsAndDisconnectsAreAnnounced() throws Exception {
         try (RawClient operator = node.connect(RunningNode.SYSTEM)) {
             operator.subscribe("$SYS.ACCOUNT.B.*");
 

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node says of itself to its neighbours.
+ * The information that a node announces about itself to its neighbours.
  *
- * @param process drawn at each start: two processes on copies of one store have the same id
+ * @param process random at each start, because two processes on copies of one store have the same {@code id}
  * @param clusterId empty while the node is {@code WAITING}
- * @param waitsFor name of the node that this one has durably granted the founding to; empty where it granted none
- * @param raftAddress host:port of its Raft port, as others reach it; empty where it has no store
+ * @param waitsFor name of the node to which this one has durably granted the right to bootstrap; empty if it granted
+ *     none
+ * @param raftAddress host:port of its Raft port, as others reach it; empty if it has no store
  * @param routeAddress host:port of its node-to-node listener, as others reach it
- * @param clientAddress host:port for clients; empty while the node lets none in
- * @param levels those that its build speaks
- * @param isOlderCopy whether it runs on an older copy of its directory, and hasn't caught up
+ * @param clientAddress host:port for clients; empty while the node accepts none
+ * @param levels the feature levels that its build supports
+ * @param isOlderCopy whether it runs on a stale copy of its directory and hasn't caught up
  */
 public record Announcement(
         PeerId id,
@@ -28,7 +29,10 @@ public record Announcement(
         String clientAddress,
         FeatureLevels levels,
         boolean isOlderCopy) {
-    /** Why a cluster of this feature level can't take the node; empty where it can. A node without a store applies nothing. */
+    /**
+     * Why a cluster at this feature level can't accept the node; empty if it can. A node without a store applies no
+     * entries, so its level doesn't matter.
+     */
     public Optional<String> refusalAt(int clusterLevel) {
         return hasStore() && levels.newest() < clusterLevel
                 ? Optional.of("node " + id.node() + " speaks " + levels + ", and the cluster has level " + clusterLevel
@@ -36,18 +40,18 @@ public record Announcement(
                 : Optional.empty();
     }
 
-    /** False where JetStream is off: the node only carries messages, and has no say in what the others store. */
+    /** False if JetStream is off: the node only routes messages and takes no part in the bootstrap or in storage. */
     public boolean hasStore() {
         return !raftAddress.isEmpty();
     }
 
-    /** The same, said by this process, which lets clients in at this address. */
+    /** A copy with the given process id and client address. */
     public Announcement from(String saidBy, String clientsAt) {
         return new Announcement(
                 id, saidBy, standing, clusterId, waitsFor, raftAddress, routeAddress, clientsAt, levels, isOlderCopy);
     }
 
-    /** The same with another host in all addresses, but for a client address that has a host of its own. */
+    /** A copy with the host replaced in all addresses, except in a client address that names its own host. */
     public Announcement at(String host) {
         return new Announcement(
                 id,
@@ -74,13 +78,16 @@ public record Announcement(
         return address.isEmpty() ? "" : host + address.substring(address.lastIndexOf(':'));
     }
 
-    /** How a node stands to its cluster. */
+    /** A node's membership status. */
     public enum Standing {
-        /** Empty: belongs to no cluster yet. */
+        /** The node is empty and belongs to no cluster yet. */
         WAITING,
-        /** Has founded a cluster of one that never held a stream, and gives way to one that reaches it. */
+        /**
+         * The node has bootstrapped a single-node cluster that never held a stream, and abandons it if another cluster
+         * connects.
+         */
         YIELDING,
-        /** Belongs to its cluster. */
+        /** The node is a member of its cluster. */
         MEMBER
     }
 }

@@ -10,48 +10,49 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides whether a node founds a cluster, joins one or waits: a pure function.
+ * A pure function that decides whether a node bootstraps a cluster, joins one, or waits.
  *
- * <p>Empty nodes found together: each durably grants the founding to the smallest name that it sees, and a node founds once
- * it has its own grant and those of all that it sees. A grant only ever passes to a smaller name, and only when the present
- * holder has given up its own claim; so of two nodes that see a common third, one can't found.
+ * <p>Empty nodes bootstrap together: each durably grants the right to bootstrap to the smallest node name that it sees,
+ * and a node bootstraps once it holds its own grant and those of all nodes that it sees. A grant only ever moves to a
+ * smaller name, and only after its current holder has given up its own claim. So two nodes that see a common third node
+ * can't both bootstrap.
  */
 final class BootstrapDecision {
     private BootstrapDecision() {}
 
-    /** What to do now; asked again after every change. */
+    /** The next action; it is decided again after every change. */
     sealed interface Decision {
-        /** Nothing but to say for whom. */
+        /** Wait, and log the reason. */
         record Wait(String reason) implements Decision {}
 
-        /** Durably grant the founding to that node, and tell the others. */
+        /** Durably grant that node the right to bootstrap, and announce it. */
         record Grant(String node) implements Decision {}
 
-        /** Found a cluster, or go on founding it. */
-        record Found() implements Decision {}
+        /** Bootstrap a cluster, or continue doing so. */
+        record BootstrapCluster() implements Decision {}
 
-        /** Join the cluster, or go on joining it. */
+        /** Join the cluster, or continue doing so. */
         record Join(String clusterId) implements Decision {}
 
-        /** Give up the own cluster, which never held a stream, for this one. */
-        record GiveWay(String clusterId) implements Decision {}
+        /** Abandon this node's own cluster, which never held a stream, and join the given one. */
+        record Abandon(String clusterId) implements Decision {}
 
-        /** Stay what the node is, and say what is wrong. */
+        /** Change nothing, and log the problem. */
         record Refuse(String reason) implements Decision {}
 
-        /** The node belongs to its cluster. */
+        /** The node is a member of its cluster. */
         record Stay() implements Decision {}
     }
 
     /**
-     * What the configuration and the links say.
+     * The inputs from the configuration and the links.
      *
      * @param configuredRoutes how many routes are configured
-     * @param routesToOthers how many of them don't lead to this very node
-     * @param unheard what is still to come of the nodes that can be reached; empty where nothing is
-     * @param initialMembers names of exactly those that found together; empty where routes say it
+     * @param routesToOthers how many of them don't lead to this node itself
+     * @param unheard describes the information still expected from reachable nodes; empty if there is none
+     * @param initialMembers the exact names of the nodes that bootstrap together; empty if the routes determine them
      */
-    record Surroundings(
+    record KnownNodes(
             boolean clustered,
             int configuredRoutes,
             int routesToOthers,
@@ -59,19 +60,19 @@ final class BootstrapDecision {
             Set<String> initialMembers,
             List<Announcement> present) {}
 
-    /** What this node is: its durable identity, and whether it may still give way. */
+    /** This node's durable identity, and whether it may still abandon its cluster. */
     record Self(String name, Stage stage, String clusterId, String grantedTo, Standing standing) {}
 
-    static Decision decide(Self self, Surroundings around) {
+    static Decision decide(Self self, KnownNodes around) {
         return switch (self.stage()) {
             case NONE -> empty(self, around);
-            case FOUNDING -> new Decision.Found();
+            case FOUNDING -> new Decision.BootstrapCluster();
             case JOINING -> new Decision.Join(self.clusterId());
             case MEMBER -> member(self, around);
         };
     }
 
-    private static Decision member(Self self, Surroundings around) {
+    private static Decision member(Self self, KnownNodes around) {
         for (Announcement other : around.present()) {
             if (other.clusterId().isEmpty() || other.clusterId().equals(self.clusterId())) {
                 continue;
@@ -79,7 +80,7 @@ final class BootstrapDecision {
             boolean bothYield = self.standing() == Standing.YIELDING && other.standing() == Standing.YIELDING;
             if (self.standing() == Standing.YIELDING
                     && (!bothYield || other.id().node().compareTo(self.name()) < 0)) {
-                return new Decision.GiveWay(other.clusterId());
+                return new Decision.Abandon(other.clusterId());
             }
             if (other.standing() == Standing.MEMBER) {
                 return new Decision.Refuse("node " + other.id().node() + " belongs to cluster " + other.clusterId()
@@ -89,9 +90,9 @@ final class BootstrapDecision {
         return new Decision.Stay();
     }
 
-    private static Decision empty(Self self, Surroundings around) {
+    private static Decision empty(Self self, KnownNodes around) {
         if (!around.clustered()) {
-            return new Decision.Found();
+            return new Decision.BootstrapCluster();
         }
         List<Announcement> founded = around.present().stream()
                 .filter(other -> !other.clusterId().isEmpty())
@@ -101,12 +102,12 @@ final class BootstrapDecision {
             return joinOneOf(founded);
         }
         if (around.configuredRoutes() == 0 && around.initialMembers().isEmpty()) {
-            return new Decision.Found();
+            return new Decision.BootstrapCluster();
         }
         return together(self, around);
     }
 
-    /** Members stand before yielding ones, which follow them. */
+    /** Members sort before yielding nodes, which will join them. */
     private static Decision joinOneOf(List<Announcement> founded) {
         Announcement first = founded.get(0);
         for (Announcement other : founded) {
@@ -118,7 +119,7 @@ final class BootstrapDecision {
         return new Decision.Join(first.clusterId());
     }
 
-    private static Decision together(Self self, Surroundings around) {
+    private static Decision together(Self self, KnownNodes around) {
         TreeMap<String, String> grants = new TreeMap<>();
         around.present().stream()
                 .filter(Announcement::hasStore)
@@ -172,6 +173,8 @@ final class BootstrapDecision {
                 open.add(node);
             }
         });
-        return open.isEmpty() ? new Decision.Found() : new Decision.Wait("for the word of " + String.join(", ", open));
+        return open.isEmpty()
+                ? new Decision.BootstrapCluster()
+                : new Decision.Wait("for the word of " + String.join(", ", open));
     }
 }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's way into its cluster, and its entry there: acts on what {@link BootstrapDecision} decides, one step at a time, after
- * every change and on a slow tick. Owned by the meta thread.
+ * Brings this node into its cluster and keeps its node entry up to date. It carries out the decisions of {@link
+ * BootstrapDecision} one step at a time, after every change and on a slow tick. Owned by the meta thread.
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -46,10 +46,12 @@ public final class Membership {
     private final CompletableFuture<Void> damaged = new CompletableFuture<>();
     private boolean hosting;
 
-    /** Whether the start of this node's member has found it damaged. */
+    /** Whether this node's member was found to be corrupt when it started. */
     private boolean needsRefill;
 
-    /** Images before this revision are the history that an emptied member is filled with: nobody may act on them. */
+    /**
+     * Images before this revision are history that a wiped member replays while catching up, and must not be acted on.
+     */
     private long refilledAt;
 
     private boolean busy;
@@ -58,16 +60,17 @@ public final class Membership {
     private @Nullable Announcement announced;
 
     /**
-     * How the node was configured.
+     * The node's configuration.
      *
      * @param clustered whether there is a cluster block
      * @param configuredRoutes how many routes it names
-     * @param initialMembers names of exactly those that found together; empty where the routes say it
-     * @param routeAddress host:port of this node's node-to-node listener, as others reach it; empty where there is none
+     * @param initialMembers the exact names of the nodes that bootstrap together; empty if the routes determine them
+     * @param routeAddress host:port of this node's node-to-node listener, as others reach it; empty if there is none
      * @param clientAddress host:port for clients
-     * @param featureLevel what this version knows
-     * @param limits those that are configured; they are told to others, so they change with the configuration only
-     * @param tags by which streams are placed
+     * @param featureLevel the feature level that this version supports
+     * @param limits the configured limits; they are published to other nodes, so they change only with the
+     *     configuration
+     * @param tags used for stream placement
      */
     public record Setup(
             boolean clustered,
@@ -84,7 +87,7 @@ public final class Membership {
             initialMembers = Set.copyOf(initialMembers);
         }
 
-        /** Of a node that doesn't say what it can carry. */
+        /** For a node that doesn't declare its capacity. */
         public Setup(
                 boolean clustered,
                 int configuredRoutes,
@@ -125,8 +128,8 @@ public final class Membership {
     }
 
     /**
-     * Any thread. Completes when the cluster's image shows this node; fails where its meta group's data is lost and
-     * there is no cluster to fill it again.
+     * Any thread. Completes when the cluster's image shows this node; fails if its meta group data is lost and there is
+     * no cluster to restore it from.
      */
     public CompletableFuture<Void> start() {
         neighbours.watch(() -> thread.execute(this::step));
@@ -135,7 +138,7 @@ public final class Membership {
         return joined;
     }
 
-    /** Any thread. The node's entry follows the changed configuration with the next tick. */
+    /** Any thread. The node's entry is updated to the new configuration with the next tick. */
     public void reconfigure(Setup changed) {
         thread.execute(() -> setup = changed);
     }
@@ -144,19 +147,19 @@ public final class Membership {
         thread.execute(() -> closed = true);
     }
 
-    /** Completes where the running member of a cluster turns out to be damaged: the node's next start repairs it. */
+    /** Completes if the running member of a cluster turns out to be corrupt; the node's next start repairs it. */
     public CompletableFuture<Void> damaged() {
         return damaged.copy();
     }
 
-    /** Any thread: whether this node belongs to a cluster, as far as it remembers. */
+    /** Whether this node belongs to a cluster, according to its stored identity. Any thread. */
     public boolean isMember() {
         return identity.stage() == Stage.MEMBER;
     }
 
     /**
-     * Any thread: whether as many nodes can be reached as it takes to lead the meta group, or to found the cluster. Where they
-     * can't, nothing that this node does helps.
+     * Whether enough nodes are reachable to elect a meta leader or to bootstrap the cluster. If not, this node can't
+     * make progress by itself. Any thread.
      */
     public boolean hasQuorum() {
         Set<String> reached =
@@ -175,7 +178,7 @@ public final class Membership {
         return 2 * present > voters.size();
     }
 
-    /** A failure doesn't end the ticks. */
+    /** A failure must not stop the ticks. */
     private void step() {
         try {
             takeStep();
@@ -205,14 +208,14 @@ public final class Membership {
 
     private CompletableFuture<?> act(BootstrapDecision.Decision decision) {
         try {
-            if (decision instanceof BootstrapDecision.Decision.Found) {
+            if (decision instanceof BootstrapDecision.Decision.BootstrapCluster) {
                 return found(identity.stage() == Stage.NONE ? newClusterId() : identity.clusterId());
             }
             if (decision instanceof BootstrapDecision.Decision.Join join) {
                 return join(join.clusterId());
             }
-            if (decision instanceof BootstrapDecision.Decision.GiveWay giveWay) {
-                return giveWay(giveWay.clusterId());
+            if (decision instanceof BootstrapDecision.Decision.Abandon abandon) {
+                return abandon(abandon.clusterId());
             }
             return stay();
         } catch (RuntimeException e) {
@@ -243,7 +246,10 @@ public final class Membership {
         }
     }
 
-    /** The identity comes first: a founder that dies in between goes on with the same cluster. */
+    /**
+     * The identity is written first, so that a node that crashes during the bootstrap continues with the same cluster
+     * id.
+     */
     private CompletableFuture<?> found(String clusterId) {
         if (identity.stage() != Stage.FOUNDING) {
             identity.enter(Stage.FOUNDING, clusterId);
@@ -252,7 +258,7 @@ public final class Membership {
         return hosted(clusterId, List.of(new Peer(host.self(), host.address(), Peer.Kind.VOTER)))
                 .thenComposeAsync(
                         started -> meta.image().clusterId().isEmpty()
-                                ? meta.submit(new MetaCommand.Found(clusterId, entry(Peer.Kind.VOTER)))
+                                ? meta.submit(new MetaCommand.BootstrapCluster(clusterId, entry(Peer.Kind.VOTER)))
                                 : CompletableFuture.completedFuture(null),
                         thread)
                 .thenAcceptAsync(
@@ -281,7 +287,7 @@ public final class Membership {
                         thread);
     }
 
-    private CompletableFuture<?> giveWay(String clusterId) {
+    private CompletableFuture<?> abandon(String clusterId) {
         GroupId own = MetaGroup.groupId(identity.clusterId());
         LOG.info("abandoning this node's bootstrap own={} cluster={}", identity.clusterId(), clusterId);
         return meta.abandon(own)
@@ -293,7 +299,10 @@ public final class Membership {
                         thread);
     }
 
-    /** A member's group is on its disk; what isn't is lost, and made again only once the others have let it go. */
+    /**
+     * A member's group must be on its disk. If it is missing, it is lost, and is recreated only after the other nodes
+     * have removed this member.
+     */
     private CompletableFuture<?> stay() {
         String clusterId = identity.clusterId();
         GroupId group = MetaGroup.groupId(clusterId);
@@ -336,7 +345,7 @@ public final class Membership {
         return meta.start(MetaGroup.groupId(clusterId), initialMembers).thenRunAsync(() -> hosting = true, thread);
     }
 
-    /** Puts this node's entry where the image shows another one or none. */
+    /** Submits this node's entry if the image shows a different one or none. */
     private CompletableFuture<?> enrolled(String clusterId) {
         NodeEntry shown = meta.image().nodes().get(host.self().node());
         NodeEntry wanted = entry(
@@ -380,8 +389,8 @@ public final class Membership {
                 identity.peer().node(), identity.stage(), identity.clusterId(), identity.grantedTo(), standing());
     }
 
-    private BootstrapDecision.Surroundings surroundings() {
-        return new BootstrapDecision.Surroundings(
+    private BootstrapDecision.KnownNodes surroundings() {
+        return new BootstrapDecision.KnownNodes(
                 setup.clustered(),
                 setup.configuredRoutes(),
                 neighbours.routesToOthers(),

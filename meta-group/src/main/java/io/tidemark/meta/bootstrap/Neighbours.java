@@ -3,27 +3,25 @@ package io.tidemark.meta.bootstrap;
 import java.util.Collection;
 
 /**
- * What the node-to-node links tell of the nodes at their other ends; the gateway's route implements it. Any thread.
+ * The nodes at the other ends of this node's node-to-node links; implemented by the client front end's routes.
+ * Thread-safe.
  *
- * <p>A link between two clusters carries announcements alone, and only while one of the two sides is {@code YIELDING};
- * between two {@code MEMBER}s of different clusters it is refused. Two live nodes of one name refuse each other.
+ * <p>A link between two clusters carries only announcements, and only while one side is {@code YIELDING}; a link
+ * between {@code MEMBER}s of different clusters is refused. Two live nodes with the same name refuse each other.
  */
 public interface Neighbours {
-    /** Tells every neighbour, present and future, in place of what was announced before. */
+    /** Sends the announcement to all current and future neighbours, replacing the previous one. */
     void announce(Announcement mine);
 
-    /** The other nodes that a link is up to, as they last announced themselves; one per name. */
+    /** The latest announcements of the nodes to which a link is up; one per name. */
     Collection<Announcement> present();
 
-    /**
-     * How many other nodes the configured routes name: their number, without those that were found to lead to this very
-     * node.
-     */
+    /** The number of configured routes, excluding those that turned out to lead to this node itself. */
     int routesToOthers();
 
     /**
-     * What is still to come of the nodes that can be reached: an answer, or whom they know. Empty where nothing is; a node that
-     * is away isn't waited for.
+     * Describes the information still expected from reachable nodes: a response, or the nodes they know. Empty if there
+     * is none; an unreachable node isn't waited for.
      */
     default String waitsFor() {
         return "";

@@ -16,16 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who this node is and which cluster it belongs to, in a small file of {@code key=value} lines. Every change is written
- * aside, synced, renamed and the directory synced: it is durable when the method returns. A member keeps a copy, from
- * which a damaged file is made again. Changed by the meta thread alone.
+ * This node's id and cluster membership, stored in a small file of {@code key=value} lines. Every change is written to
+ * a temporary file, synced and renamed, and then the directory is synced, so the change is durable when the method
+ * returns. A member keeps a copy from which a corrupt file is restored. Only the meta thread changes it.
  */
 public final class NodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE = "node-identity";
     private static final String COPY = "node-identity.copy";
 
-    /** The last line tells a whole file from a part of one. Its value is a checksum; earlier builds left it empty. */
+    /**
+     * The last line distinguishes a complete file from a truncated one. Its value is a checksum; earlier builds left it
+     * empty.
+     */
     private static final String END = "end=";
 
     private final Path file;
@@ -37,10 +40,11 @@ public final class NodeIdentity {
     }
 
     /**
-     * Reads the directory's identity, or draws one.
+     * Reads the directory's identity, or generates a new one.
      *
-     * @param name used where there is none yet: a storage keeps the name it was made with, see {@link #peer()}
-     * @throws IllegalStateException if the file or its copy is there, and neither can be understood
+     * @param name used only if there is no identity yet: a store keeps the name it was created with, see {@link
+     *     #peer()}
+     * @throws IllegalStateException if the file or its copy exists, and neither can be parsed
      */
     public static NodeIdentity open(Path directory, String name, RandomGenerator random) {
         Path file = directory.resolve(FILE);
@@ -73,7 +77,7 @@ public final class NodeIdentity {
         if (identity.stage() == Stage.MEMBER && !own.equals(copy)) {
             try {
                 identity.write(identity.content);
-            } catch (UncheckedIOException e) { // A node with a full disk has to start all the same.
+            } catch (UncheckedIOException e) { // A node with a full disk must still start.
                 LOG.warn(
                         "the node's identity file has no intact copy file={} cause={}",
                         file,
@@ -83,7 +87,7 @@ public final class NodeIdentity {
         return identity;
     }
 
-    /** A node that nobody has seen before. */
+    /** Generates a new peer id with a random incarnation. */
     public static PeerId draw(String name, RandomGenerator random) {
         return new PeerId(name, String.format("%08x", random.nextInt()));
     }
@@ -97,12 +101,12 @@ public final class NodeIdentity {
         return content.stage;
     }
 
-    /** Empty before the node founded or joined one. */
+    /** Empty until the node has bootstrapped or joined a cluster. */
     public String clusterId() {
         return content.clusterId;
     }
 
-    /** Name of the node that may found as far as this one is concerned; empty where it granted none. */
+    /** The name of the node to which this one has granted the right to bootstrap; empty if it granted none. */
     public String grantedTo() {
         return content.grantedTo;
     }
@@ -115,7 +119,7 @@ public final class NodeIdentity {
         write(new Content(content.peer, stage, clusterId, content.grantedTo));
     }
 
-    /** Empty where the file is missing or damaged. */
+    /** Empty if the file is missing or corrupt. */
     private static Optional<Content> read(Path file) throws IOException {
         String text = Files.exists(file) ? new String(DurableFiles.read(file), StandardCharsets.UTF_8) : "";
         String lines = text.substring(0, Math.max(0, text.lastIndexOf(END)));
@@ -151,7 +155,7 @@ public final class NodeIdentity {
         try {
             Path copy = file.resolveSibling(COPY);
             if (next.stage != Stage.MEMBER || !next.equals(content)) {
-                Files.deleteIfExists(copy); // It never says anything that no longer holds.
+                Files.deleteIfExists(copy); // The copy must never be stale.
             }
             DurableFiles.write(file, text);
             if (next.stage == Stage.MEMBER) {
@@ -163,15 +167,15 @@ public final class NodeIdentity {
         content = next;
     }
 
-    /** How far the node has come. */
+    /** The node's progress towards membership. */
     public enum Stage {
-        /** Empty: belongs to no cluster. */
+        /** The node is empty and belongs to no cluster. */
         NONE,
-        /** Founds its cluster; nothing was acknowledged in it yet. */
+        /** The node is bootstrapping its cluster, in which nothing has been acknowledged yet. */
         FOUNDING,
-        /** Was taken in, and waits for the meta group to show it. */
+        /** The node was accepted, and waits for the meta image to show it. */
         JOINING,
-        /** Belongs to its cluster. */
+        /** The node is a member of its cluster. */
         MEMBER
     }
 

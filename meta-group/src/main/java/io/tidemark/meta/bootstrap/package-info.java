@@ -1,7 +1,8 @@
 /**
- * How a cluster comes into being, once, and how a node joins it: {@link io.tidemark.meta.bootstrap.BootstrapDecision} decides from
- * this node's {@link io.tidemark.meta.bootstrap.NodeIdentity} and what its {@link io.tidemark.meta.bootstrap.Neighbours} say;
- * {@link io.tidemark.meta.bootstrap.Membership} acts on it. Owned by the meta thread.
+ * Bootstrapping a cluster exactly once, and joining it. {@link io.tidemark.meta.bootstrap.BootstrapDecision} decides
+ * from this node's {@link io.tidemark.meta.bootstrap.NodeIdentity} and the announcements of its {@link
+ * io.tidemark.meta.bootstrap.Neighbours}; {@link io.tidemark.meta.bootstrap.Membership} carries out the decision. Owned
+ * by the meta thread.
  */
 @NullMarked
 package io.tidemark.meta.bootstrap;

@@ -8,7 +8,7 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of what members ask each other and answer. */
+/** Encodes and decodes the requests and responses between meta group members. */
 public final class CallCodec {
     private CallCodec() {}
 

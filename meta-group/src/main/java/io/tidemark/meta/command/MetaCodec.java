@@ -8,7 +8,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.config.ConfigCodec;
 
-/** The bytes of meta commands, as they stand in the log. */
+/** Encodes and decodes meta commands as they are stored in the log. */
 public final class MetaCodec {
     private MetaCodec() {}
 
@@ -16,7 +16,7 @@ public final class MetaCodec {
         return MetaParts.bytes(commandMessage(command));
     }
 
-    /** Throws {@link IllegalArgumentException} where the bytes are no command that this version knows. */
+    /** Throws {@link IllegalArgumentException} if the bytes aren't a command that this version knows. */
     public static MetaCommand decodeCommand(Bytes bytes) {
         return command(MetaParts.parse(MetaProto.Command.parser(), bytes));
     }
@@ -24,7 +24,7 @@ public final class MetaCodec {
     static MetaProto.Command commandMessage(MetaCommand command) {
         MetaProto.Command.Builder message = MetaProto.Command.newBuilder();
         switch (command.kind()) {
-            case FOUND -> message.setFound(foundMessage((MetaCommand.Found) command));
+            case FOUND -> message.setFound(foundMessage((MetaCommand.BootstrapCluster) command));
             case PUT_NODE ->
                 message.setPutNode(MetaProto.PutNode.newBuilder()
                         .setNode(MetaParts.nodeMessage(((MetaCommand.PutNode) command).node())));
@@ -42,7 +42,7 @@ public final class MetaCodec {
             case REPORT_DESTROYED ->
                 message.setReportDestroyed(reportDestroyedMessage((MetaCommand.ReportDestroyed) command));
             case REPORT_DAMAGED -> message.setReportDamaged(reportDamagedMessage((MetaCommand.ReportDamaged) command));
-            case ADVANCE_HEALING ->
+            case ADVANCE_RECOVERY ->
                 message.setAdvanceHealing(advanceRecoveryMessage((MetaCommand.AdvanceRecovery) command));
             case REPORT_APPLIED ->
                 message.setReportApplied(MetaProto.ReportApplied.newBuilder()
@@ -62,7 +62,7 @@ public final class MetaCodec {
                 message.setReportHalted(MetaProto.ReportHalted.newBuilder()
                         .setId(((MetaCommand.ReportHalted) command).id().value())
                         .setReplicasRevision(((MetaCommand.ReportHalted) command).replicasRevision()));
-            case ONCE -> message.setOnce(onceMessage((MetaCommand.Once) command));
+            case ONCE -> message.setOnce(onceMessage((MetaCommand.Deduplicated) command));
             case RAISE_FEATURE_LEVEL ->
                 message.setRaiseFeatureLevel(MetaProto.RaiseFeatureLevel.newBuilder()
                         .setLevel(((MetaCommand.RaiseFeatureLevel) command).level()));
@@ -73,7 +73,7 @@ public final class MetaCodec {
     static MetaCommand command(MetaProto.Command message) {
         return switch (message.getKindCase()) {
             case FOUND ->
-                new MetaCommand.Found(
+                new MetaCommand.BootstrapCluster(
                         message.getFound().getClusterId(),
                         MetaParts.node(message.getFound().getFounder()));
             case PUT_NODE ->
@@ -127,7 +127,7 @@ public final class MetaCodec {
                         new StreamId(message.getReportHalted().getId()),
                         message.getReportHalted().getReplicasRevision());
             case ONCE ->
-                new MetaCommand.Once(
+                new MetaCommand.Deduplicated(
                         message.getOnce().getId(),
                         message.getOnce().getSeenRevision(),
                         command(message.getOnce().getCommand()));
@@ -143,9 +143,9 @@ public final class MetaCodec {
                 .setConfig(MetaParts.copy(place.config() == null ? Bytes.EMPTY : ConfigCodec.encode(place.config())))
                 .addAllPeers(MetaParts.texts(place.peers()))
                 .setReplicasRevision(place.replicasRevision())
-                .setCause(MetaParts.causeMessage(place.wish().cause()))
-                .setLeaving(place.wish().leaving())
-                .addAllTags(place.wish().tags())
+                .setCause(MetaParts.causeMessage(place.target().cause()))
+                .setLeaving(place.target().leaving())
+                .addAllTags(place.target().tags())
                 .setApart(MetaParts.text(place.apart()))
                 .build();
     }
@@ -156,11 +156,11 @@ public final class MetaCodec {
                 message.getConfig().isEmpty() ? null : ConfigCodec.decodeStream(MetaParts.wrap(message.getConfig())),
                 MetaParts.peers(message.getPeersList()),
                 message.getReplicasRevision(),
-                new Move.Wish(MetaParts.cause(message.getCause()), message.getLeaving(), message.getTagsList()),
+                new Move.MoveTarget(MetaParts.cause(message.getCause()), message.getLeaving(), message.getTagsList()),
                 MetaParts.group(message.getApart()));
     }
 
-    private static MetaProto.Found foundMessage(MetaCommand.Found found) {
+    private static MetaProto.Found foundMessage(MetaCommand.BootstrapCluster found) {
         return MetaProto.Found.newBuilder()
                 .setClusterId(found.clusterId())
                 .setFounder(MetaParts.nodeMessage(found.initialMember()))
@@ -240,7 +240,7 @@ public final class MetaCodec {
                 .build();
     }
 
-    private static MetaProto.Once onceMessage(MetaCommand.Once once) {
+    private static MetaProto.Once onceMessage(MetaCommand.Deduplicated once) {
         return MetaProto.Once.newBuilder()
                 .setId(once.id())
                 .setSeenRevision(once.seenRevision())

@@ -12,11 +12,14 @@ import io.tidemark.stream.model.config.StreamConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A change to what should exist, as it stands in the meta group's log. What varies (ids, peers) is in it. */
+/**
+ * A change to the cluster's desired state, as stored in the meta group's log. It carries all nondeterministic inputs,
+ * such as ids and peers.
+ */
 public sealed interface MetaCommand extends Command {
     Kind kind();
 
-    /** What is to be done: the command itself, or the one that is done once. */
+    /** The command itself or, for a {@code Once}, the wrapped command. */
     default MetaCommand unwrapped() {
         return this;
     }
@@ -26,7 +29,7 @@ public sealed interface MetaCommand extends Command {
         return MetaCodec.encode(this);
     }
 
-    /** Each has its own field in the log's entry: see {@code Command} in the proto file. */
+    /** Each kind has its own field in the log entry: see {@code Command} in the proto file. */
     enum Kind {
         FOUND,
         PUT_NODE,
@@ -39,7 +42,7 @@ public sealed interface MetaCommand extends Command {
         REPORT_DESTROYED,
         RAISE_FEATURE_LEVEL,
         REPORT_DAMAGED,
-        ADVANCE_HEALING,
+        ADVANCE_RECOVERY,
         REPORT_APPLIED,
         ONCE,
         PLACE_STREAM,
@@ -49,8 +52,8 @@ public sealed interface MetaCommand extends Command {
         REPORT_HALTED
     }
 
-    /** The first command of a cluster: its id. Refused later. */
-    record Found(String clusterId, NodeEntry initialMember) implements MetaCommand {
+    /** The bootstrap command, which sets the cluster's id. Rejected unless it is the first command. */
+    record BootstrapCluster(String clusterId, NodeEntry initialMember) implements MetaCommand {
         @Override
         public Kind kind() {
             return Kind.FOUND;
@@ -65,7 +68,7 @@ public sealed interface MetaCommand extends Command {
         }
     }
 
-    /** A node is gone for good: its peer id is never taken in again. */
+    /** Permanently removes a node; its peer id is never accepted again. */
     record RemoveNode(PeerId peer) implements MetaCommand {
         @Override
         public Kind kind() {
@@ -74,11 +77,12 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * Create a stream; answered {@code Created} or, for the same config under the name, {@code Unchanged}.
+     * Creates a stream. The reply says whether it was created or already existed with the same name and config.
      *
-     * @param group a new one
-     * @param peers who is to form that group, chosen by the leader; empty until then
-     * @param joins the group that the stream is to share with others instead, as long as one of them is there; null for none
+     * @param group the id for a new group
+     * @param peers the members of that group, chosen by the leader; empty until then
+     * @param joins an existing group that the stream shares instead, provided that it still holds a stream; null for
+     *     none
      */
     record CreateStream(
             StreamId id,
@@ -107,28 +111,29 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * Change a stream's config together with the nodes that carry it.
+     * Changes a stream's config together with the nodes that host it.
      *
-     * @param config null: as it is
+     * @param config null to keep the current one
      * @param peers chosen by the leader; empty until then
-     * @param replicasRevision of the replicas that they were chosen for; nothing changes where it is another by then
-     * @param apart a new group for the stream where it shares one with others; null: those move with it
+     * @param replicasRevision the revision of the replicas that the peers were chosen for; nothing changes if it is
+     *     outdated by then
+     * @param apart a new group for the stream if it shares one with other streams; null to move those streams too
      */
     record PlaceStream(
             StreamId id,
             @Nullable StreamConfig config,
             List<PeerId> peers,
             long replicasRevision,
-            Move.Wish wish,
+            Move.MoveTarget target,
             @Nullable GroupId apart)
             implements MetaCommand {
         public PlaceStream {
             peers = List.copyOf(peers);
         }
 
-        /** As it is offered to the leader, which chooses the rest. */
-        public PlaceStream(StreamId id, @Nullable StreamConfig config, Move.Wish wish) {
-            this(id, config, List.of(), 0, wish, null);
+        /** The command as submitted to the leader, which fills in the rest. */
+        public PlaceStream(StreamId id, @Nullable StreamConfig config, Move.MoveTarget target) {
+            this(id, config, List.of(), 0, target, null);
         }
 
         @Override
@@ -137,7 +142,7 @@ public sealed interface MetaCommand extends Command {
         }
     }
 
-    /** Have the stream go back to the peers, the number of replicas and the placement that it had before its move. */
+    /** Reverts the stream to the peers, replica count and placement that it had before its move. */
     record CancelMove(StreamId id) implements MetaCommand {
         @Override
         public Kind kind() {
@@ -146,9 +151,10 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * The leader of a stream whose move was diverted changes no members any more.
+     * Reports that the leader of a stream whose move was diverted has stopped changing members.
      *
-     * @param replicasRevision of the replicas that show who its members are; nothing changes where it is another by then
+     * @param replicasRevision the revision of the replicas that match the group's members; nothing changes if it is
+     *     outdated by then
      */
     record ReportHalted(StreamId id, long replicasRevision) implements MetaCommand {
         @Override
@@ -165,11 +171,12 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * Create or update a consumer.
+     * Creates or updates a consumer.
      *
-     * @param id used where the name is new
-     * @param seenRevision of the consumer of this name that the asker knew, 0 where it knew none, or {@link #ANY}: a push
-     *     consumer that isn't that one keeps its deliver subject, since the asker can't know who listens there
+     * @param id used if the name is new
+     * @param seenRevision the revision of the consumer with this name that the requester saw, 0 if it saw none, or
+     *     {@link #ANY}. A push consumer with another revision keeps its deliver subject, because the requester can't
+     *     know whether that subject has subscribers
      */
     record PutConsumer(
             StreamId stream, String id, ConsumerConfig config, Action action, int maxConsumers, long seenRevision)
@@ -192,9 +199,9 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * Delete a consumer.
+     * Deletes a consumer.
      *
-     * @param ifRevision only if the consumer's revision is still this one; 0 means whatever it is
+     * @param ifRevision delete only if the consumer still has this revision; 0 for any revision
      */
     record DeleteConsumer(StreamId stream, String consumerId, long ifRevision) implements MetaCommand {
         @Override
@@ -211,7 +218,9 @@ public sealed interface MetaCommand extends Command {
         }
     }
 
-    /** The group of a deleted stream, which goes on with others, has committed that it forgets the stream. */
+    /**
+     * Reports that a deleted stream's group, which continues with other streams, has committed the drop of the stream.
+     */
     record ReportDropped(StreamId id) implements MetaCommand {
         @Override
         public Kind kind() {
@@ -219,7 +228,7 @@ public sealed interface MetaCommand extends Command {
         }
     }
 
-    /** All founders of the group that a stream has got for itself have begun with what it brought along. */
+    /** Reports that all initial members of a stream's new, dedicated group have started from the stream's seed data. */
     record ReportSettled(StreamId id) implements MetaCommand {
         @Override
         public Kind kind() {
@@ -228,9 +237,10 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * A member's copy of the stream is lost or damaged: repair it. Refused while another copy is being repaired.
+     * Reports that a member's replica of the stream is lost or corrupt and needs recovery. Rejected while another
+     * replica is being recovered.
      *
-     * @param replicasRevision of the replicas that the member saw
+     * @param replicasRevision the revision of the replicas that the member saw
      */
     record ReportDamaged(StreamId id, PeerId peer, long replicasRevision) implements MetaCommand {
         @Override
@@ -240,20 +250,21 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * What the present step of a member's repair waits for is durable: go on to the next.
+     * Advances a member's recovery to the next phase, once the result of the current phase is durable.
      *
-     * @param replicasRevision of the replicas that show that step; nothing changes where it is another by then
+     * @param replicasRevision the revision of the replicas that show the current phase; nothing changes if it is
+     *     outdated by then
      */
     record AdvanceRecovery(StreamId id, PeerId peer, long replicasRevision) implements MetaCommand {
         @Override
         public Kind kind() {
-            return Kind.ADVANCE_HEALING;
+            return Kind.ADVANCE_RECOVERY;
         }
     }
 
     /**
-     * The stream's log has applied what was wanted at that revision: it takes nothing any more for what was given up then
-     * or before.
+     * Reports that the stream's log has applied the desired state of that revision, and so accepts no more messages on
+     * subjects released at or before it.
      */
     record ReportApplied(StreamId id, long wantedRevision) implements MetaCommand {
         @Override
@@ -263,24 +274,24 @@ public sealed interface MetaCommand extends Command {
     }
 
     /**
-     * Do what the command says, unless another copy of this did: for a command that would do something else when it comes
-     * again, after others' commands. A copy that comes after one that changed something changes nothing and gets its answer,
-     * however much later it comes, from whichever leader, and whatever has become of what was changed.
+     * Applies a non-idempotent command at most once; repeated after other commands, it would otherwise have a different
+     * effect. A duplicate of a command that changed something changes nothing and gets the original reply, however late
+     * it arrives, through whichever leader, and whatever has happened to the changed state since.
      *
-     * @param id the same for all copies, and no other command's
-     * @param seenRevision a revision that the meta group had before the first copy was offered: what was done until then was
-     *     not done by one of them
+     * @param id the same for all duplicates, and unique otherwise
+     * @param seenRevision a revision that the meta group had before the first submission, so that no change up to it
+     *     can come from this command
      */
-    record Once(String id, long seenRevision, MetaCommand command) implements MetaCommand {
-        public Once {
+    record Deduplicated(String id, long seenRevision, MetaCommand command) implements MetaCommand {
+        public Deduplicated {
             if (command.kind() == Kind.ONCE) {
                 throw new IllegalArgumentException("once is enough: " + command);
             }
         }
 
-        /** The same for the command with what its leader added. */
-        public Once with(MetaCommand completed) {
-            return new Once(id, seenRevision, completed);
+        /** The same wrapper around the command as completed by the leader. */
+        public Deduplicated with(MetaCommand completed) {
+            return new Deduplicated(id, seenRevision, completed);
         }
 
         @Override
@@ -294,7 +305,7 @@ public sealed interface MetaCommand extends Command {
         }
     }
 
-    /** Allow what every node of the cluster says it knows. */
+    /** Raises the cluster's feature level to one that every node supports. */
     record RaiseFeatureLevel(int level) implements MetaCommand {
         @Override
         public Kind kind() {

@@ -2,8 +2,8 @@ package io.tidemark.meta.command;
 
 import io.tidemark.meta.image.MetaImage;
 
-/** What should happen in the world because a meta command was applied. */
+/** A side effect of applying a meta command. */
 public sealed interface MetaEffect {
-    /** This is what should exist from now on. */
+    /** The desired state has changed to this image. */
     record ImageChanged(MetaImage image) implements MetaEffect {}
 }

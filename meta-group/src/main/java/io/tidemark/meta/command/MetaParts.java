@@ -18,7 +18,7 @@ import io.tidemark.stream.model.config.StoreLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What commands, rows and calls have in common, as protobuf. */
+/** Protobuf conversions that the command, row and call codecs share. */
 final class MetaParts {
     private MetaParts() {}
 

@@ -3,9 +3,9 @@ package io.tidemark.meta.command;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 
-/** What a meta command answers. */
+/** The reply to a meta command. */
 public sealed interface MetaReply {
-    /** The revision of the image that shows the change; 0 where nothing was changed. */
+    /** The revision of the image that shows the change; 0 if nothing was changed. */
     long revision();
 
     default boolean isRefusedWith(JetStreamApiError error) {
@@ -16,9 +16,9 @@ public sealed interface MetaReply {
     record Done(long revision) implements MetaReply {}
 
     /**
-     * The asset is as asked for, as of this revision.
+     * The stream or consumer exists as requested, as of this revision.
      *
-     * @param created false where it existed
+     * @param created false if it already existed
      */
     record Put(long revision, int stream, String consumerId, boolean created) implements MetaReply {}
 

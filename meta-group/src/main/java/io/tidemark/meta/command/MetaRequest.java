@@ -4,24 +4,27 @@ import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 
-/** What one node's member of the meta group asks another's. */
+/** A request from one meta group member to another. */
 public sealed interface MetaRequest {
     /**
-     * To the leader: propose this. A create without peers is placed there.
+     * Asks the leader to propose the command. The leader chooses the placement for a create without peers.
      *
-     * @param asker name of the node whose client asks
+     * @param asker name of the node whose client made the request
      */
     record Propose(MetaCommand command, String asker) implements MetaRequest {}
 
-    /** To the node that leads the group: hand it over. */
+    /** Asks the group's leader to transfer its leadership. */
     record StepDown(GroupId group, Successor wanted) implements MetaRequest {}
 
-    /** To the leader: this node's member is damaged and doesn't run. Answer once the group counts on it no longer. */
+    /**
+     * Asks the leader to remove a member that is corrupt and not running. Answered once the group no longer relies on
+     * that member.
+     */
     record Dismiss(PeerId peer) implements MetaRequest {}
 
-    /** To any node: answer once its image has this revision. */
+    /** Asks any node to answer once its image has this revision. */
     record AwaitRevision(long revision) implements MetaRequest {}
 
-    /** To the leader: the revision as of now. */
+    /** Asks the leader for the current revision. */
     record CurrentRevision() implements MetaRequest {}
 }

@@ -4,16 +4,16 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/** What a member of the meta group answers another node's. */
+/** A meta group member's response to a request from another member. */
 public sealed interface MetaResponse {
     record Replied(MetaReply reply) implements MetaResponse {}
 
     record Revision(long revision) implements MetaResponse {}
 
     /**
-     * Not now.
+     * The request can't be served now.
      *
-     * @param leader where the asked one knows it
+     * @param leader the leader, if the responding member knows it
      */
     record Unavailable(
             UnavailableException.Reason reason,

@@ -8,7 +8,7 @@ import io.tidemark.meta.image.MetaImage.Tombstone;
 import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.ReleasedSubjects;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The bytes of the meta tables' rows. */
+/** Encodes and decodes the rows of the meta tables. */
 public final class RowCodec {
     private RowCodec() {}
 
@@ -47,7 +47,7 @@ public final class RowCodec {
         return MetaParts.node(MetaParts.parse(MetaProto.Node.parser(), bytes));
     }
 
-    /** The stream's row, without its consumers: each has one of its own. */
+    /** The stream's row, without its consumers, which have their own rows. */
     public static Bytes encode(StreamAssignment stream) {
         MetaProto.StreamRow.Builder row = MetaProto.StreamRow.newBuilder()
                 .setId(stream.id().value())
@@ -62,7 +62,7 @@ public final class RowCodec {
                 .addAllHealing(recoveryMessages(stream.replicas().recovery()))
                 .setReplicasRevision(stream.replicas().revision())
                 .addAllGivenUp(
-                        stream.givenUp().stream().map(RowCodec::givenUpMessage).toList())
+                        stream.released().stream().map(RowCodec::givenUpMessage).toList())
                 .setFormerGroup(MetaParts.text(stream.replicas().former()));
         Move move = stream.replicas().move();
         if (move != null) {
@@ -136,19 +136,19 @@ public final class RowCodec {
                 row.getReplicas());
     }
 
-    public static Bytes encode(OnceRow row) {
+    public static Bytes encode(DeduplicationRow row) {
         return MetaParts.bytes(MetaProto.OnceRow.newBuilder()
                 .setId(row.id())
                 .setReply(MetaParts.replyMessage(row.reply()))
                 .build());
     }
 
-    public static OnceRow decodeOnce(Bytes bytes) {
+    public static DeduplicationRow decodeOnce(Bytes bytes) {
         MetaProto.OnceRow row = MetaParts.parse(MetaProto.OnceRow.parser(), bytes);
-        return new OnceRow(row.getId(), MetaParts.reply(row.getReply()));
+        return new DeduplicationRow(row.getId(), MetaParts.reply(row.getReply()));
     }
 
-    private static List<MetaProto.HealingPeer> recoveryMessages(Map<PeerId, Recovery> recovery) {
+    private static List<MetaProto.HealingPeer> recoveryMessages(Map<PeerId, Phase> recovery) {
         return recovery.entrySet().stream()
                 .map(entry -> MetaProto.HealingPeer.newBuilder()
                         .setPeer(entry.getKey().toString())
@@ -165,18 +165,18 @@ public final class RowCodec {
                 .toList();
     }
 
-    private static Map<PeerId, Recovery> recovery(List<MetaProto.HealingPeer> messages) {
-        TreeMap<PeerId, Recovery> recovery = new TreeMap<>();
+    private static Map<PeerId, Phase> recovery(List<MetaProto.HealingPeer> messages) {
+        TreeMap<PeerId, Phase> recovery = new TreeMap<>();
         for (MetaProto.HealingPeer message : messages) {
             recovery.put(
                     PeerId.parse(message.getPeer()),
                     switch (message.getPhase()) {
-                        case REMOVING -> Recovery.REMOVING;
-                        case REMOVED -> Recovery.REMOVED;
-                        case STAGING -> Recovery.STAGING;
-                        case JOINING -> Recovery.JOINING;
-                        case RETIRING -> Recovery.RETIRING;
-                        case RETIRED -> Recovery.RETIRED;
+                        case REMOVING -> Phase.REMOVING;
+                        case REMOVED -> Phase.REMOVED;
+                        case STAGING -> Phase.STAGING;
+                        case JOINING -> Phase.JOINING;
+                        case RETIRING -> Phase.RETIRING;
+                        case RETIRED -> Phase.RETIRED;
                         case UNRECOGNIZED -> throw new IllegalArgumentException("unknown phase of healing");
                     });
         }

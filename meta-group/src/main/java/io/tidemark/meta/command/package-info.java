@@ -1,4 +1,4 @@
-/** What stands in the meta group's log, and what it answers. Values and their bytes. */
+/** The meta group's commands, replies and member-to-member calls, and the codecs for them and for the table rows. */
 @NullMarked
 package io.tidemark.meta.command;
 

@@ -1,10 +1,10 @@
 package io.tidemark.meta.image;
 
 /**
- * What a node can carry at most. Each node says it of itself.
+ * The maximum load that a node can host, as declared by the node itself.
  *
  * @param groups Raft groups of streams
- * @param streams replicas of streams, in whatever groups
+ * @param streams stream replicas, across all groups
  */
 public record Capacity(int groups, int streams) {
     private static final int GROUPS_OF_FEW_PROCESSORS = 256;
@@ -18,10 +18,10 @@ public record Capacity(int groups, int streams) {
 
     private static final int HEAP_BYTES_PER_STREAM = 32 << 10;
 
-    /** Of a node that hasn't said it. */
+    /** For a node that hasn't declared its capacity. */
     public static final Capacity UNKNOWN = new Capacity(GROUPS_OF_FEW_PROCESSORS, Integer.MAX_VALUE);
 
-    /** Of a process with these means. */
+    /** The capacity of a process with these resources. */
     public static Capacity of(int processors, long heapBytes, long descriptors) {
         long groups = Math.min(
                 Math.max(GROUPS_OF_FEW_PROCESSORS, GROUPS_PER_PROCESSOR * processors),

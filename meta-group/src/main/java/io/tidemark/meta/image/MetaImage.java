@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What should exist, as of one revision. Immutable; any thread.
+ * The cluster's desired state as of one revision. Immutable and thread-safe.
  *
  * @param revision counts the meta group's changes, 0 before the first
- * @param clusterId empty before the cluster is founded
+ * @param clusterId empty before the cluster is bootstrapped
  * @param lastStreamNumber the highest number that was given to a stream
  * @param nodes by name: every node that belongs to the cluster
  * @param streams by short number
- * @param tombstones by stream id: what was deleted and isn't destroyed everywhere yet
+ * @param tombstones by stream id: deleted streams whose data isn't destroyed on all nodes yet
  */
 public record MetaImage(
         long revision,
@@ -54,12 +54,12 @@ public record MetaImage(
         return Optional.ofNullable(streams.get(number));
     }
 
-    /** True where there was a stream of that number. */
+    /** True if a stream with that number existed and was deleted. */
     public boolean isDeleted(int number) {
         return number <= lastStreamNumber && !streams.containsKey(number);
     }
 
-    /** Whether the node belongs to the cluster with this very store. */
+    /** Whether the node belongs to the cluster with this exact store. */
     public boolean isMember(PeerId peer) {
         NodeEntry node = nodes.get(peer.node());
         return node != null && node.raft().id().equals(peer);
@@ -80,9 +80,9 @@ public record MetaImage(
      * @param raft its peer id with its Raft address, and whether it votes in the meta group
      * @param routeAddress host:port of its node-to-node listener
      * @param clientAddress host:port for clients
-     * @param featureLevel what it says it knows
-     * @param limits as they are configured there; what isn't configured can't be reserved up
-     * @param tags in small letters
+     * @param featureLevel the feature level that it supports
+     * @param limits its configured storage limits; reservations can't exhaust a limit that isn't configured
+     * @param tags in lower case
      */
     public record NodeEntry(
             String name,
@@ -97,7 +97,7 @@ public record MetaImage(
             tags = List.copyOf(tags);
         }
 
-        /** A node that hasn't said what it can carry. */
+        /** A node that hasn't declared its capacity. */
         public NodeEntry(
                 String name,
                 Peer raft,
@@ -109,7 +109,7 @@ public record MetaImage(
             this(name, raft, routeAddress, clientAddress, featureLevel, limits, tags, Capacity.UNKNOWN);
         }
 
-        /** Whether it has all of these tags, and none of those with {@code !} in front, in whatever letters. */
+        /** Whether the node has all of these tags and none of those prefixed with {@code !}, ignoring case. */
         public boolean hasTags(List<String> wanted) {
             return wanted.stream().allMatch(this::hasTag);
         }
@@ -120,7 +120,7 @@ public record MetaImage(
             return tag.startsWith("!") ? !tags.contains(tag.substring(1)) : tags.contains(tag);
         }
 
-        /** The same, voting or listening. */
+        /** A copy that is a voter or a listener. */
         public NodeEntry with(Peer.Kind kind) {
             return new NodeEntry(
                     name,
@@ -135,14 +135,14 @@ public record MetaImage(
     }
 
     /**
-     * A stream as wanted.
+     * The desired state of a stream.
      *
-     * @param number counted, never reused
-     * @param group the Raft group that carries it
-     * @param replicas who carries it, and which copies are being repaired
+     * @param number sequential, never reused
+     * @param group the Raft group that hosts the stream
+     * @param replicas the nodes that host it, and which replicas are being recovered
      * @param revision of the meta group's last change to the stream or one of its consumers
      * @param consumers by name
-     * @param givenUp what updates took from it and its log may not have applied, by ascending revision
+     * @param released the subjects released by updates that its log may not have applied yet, by ascending revision
      */
     public record StreamAssignment(
             StreamId id,
@@ -154,16 +154,16 @@ public record MetaImage(
             long createdAtNanos,
             long revision,
             DesiredConsumers consumers,
-            List<ReleasedSubjects> givenUp) {
+            List<ReleasedSubjects> released) {
         public StreamAssignment {
-            givenUp = List.copyOf(givenUp);
+            released = List.copyOf(released);
         }
 
         public List<PeerId> peers() {
             return replicas.peers();
         }
 
-        /** Whether a new stream may live in the same group. */
+        /** Whether a new stream may share this stream's group. */
         public boolean mayBeJoined(StreamConfig newcomer) {
             return peers().size() == newcomer.replicas()
                     && replicas.former() == null
@@ -171,7 +171,7 @@ public record MetaImage(
                     && !replicas.hasLostMajority();
         }
 
-        /** Each change names the meta group's revision that it makes. */
+        /** Each change takes the meta revision that it creates. */
         public StreamAssignment with(StreamConfig next, long atRevision) {
             return new StreamAssignment(
                     id,
@@ -183,54 +183,57 @@ public record MetaImage(
                     createdAtNanos,
                     atRevision,
                     consumers,
-                    ReleasedSubjects.after(givenUp, config.subjects(), next.subjects(), atRevision));
+                    ReleasedSubjects.after(released, config.subjects(), next.subjects(), atRevision));
         }
 
         public StreamAssignment with(DesiredConsumers next, long atRevision) {
             return new StreamAssignment(
-                    id, number, group, replicas, account, config, createdAtNanos, atRevision, next, givenUp);
+                    id, number, group, replicas, account, config, createdAtNanos, atRevision, next, released);
         }
 
-        /** The same in another group. */
+        /** A copy in another group. */
         public StreamAssignment in(GroupId other, Replicas next) {
             return new StreamAssignment(
-                    id, number, other, next, account, config, createdAtNanos, revision, consumers, givenUp);
+                    id, number, other, next, account, config, createdAtNanos, revision, consumers, released);
         }
 
-        /** The revision is that of the replicas: it isn't one that the stream's log needs to know. */
+        /** Keeps the stream's revision: the replicas have their own, which the stream's log needn't know. */
         public StreamAssignment with(Replicas next) {
             return in(group, next);
         }
 
-        /** The same once the stream's log has applied what was wanted at that revision. */
+        /** A copy for after the stream's log has applied the desired state of that revision. */
         public StreamAssignment applied(long wantedRevision) {
-            List<ReleasedSubjects> left = givenUp.stream()
+            List<ReleasedSubjects> left = released.stream()
                     .filter(loss -> loss.revision() > wantedRevision)
                     .toList();
             return new StreamAssignment(
                     id, number, group, replicas, account, config, createdAtNanos, revision, consumers, left);
         }
 
-        /** The revision of the last update that took subjects whose loss the log may not have applied; 0 for none. */
-        public long givenUpAt() {
-            return givenUp.isEmpty() ? 0 : givenUp.get(givenUp.size() - 1).revision();
+        /** The revision of the last update that released subjects and that the log may not have applied; 0 for none. */
+        public long releasedAt() {
+            return released.isEmpty() ? 0 : released.get(released.size() - 1).revision();
         }
 
-        /** What its log may still take messages for: what it has, and what it gave up and may not know of. */
+        /**
+         * The name and subjects for which the log may still accept messages: the current subjects, and released ones
+         * that it may not know about yet.
+         */
         public Holding held() {
             List<String> subjects = new ArrayList<>(config.subjects());
-            givenUp.forEach(loss -> subjects.addAll(loss.subjects()));
+            released.forEach(loss -> subjects.addAll(loss.subjects()));
             return new Holding(account, config.name(), subjects);
         }
     }
 
     /**
-     * What a group may still hold of a stream that isn't in it any more: it was deleted, or has a group of its own now.
+     * Marks data that a group may still hold for a stream that was deleted or has moved to its own group.
      *
-     * @param id the stream's; where it is not the only one of that stream, with the group behind it, see {@link #idIn}
-     * @param held what it took in its account, for others to take over
+     * @param id the stream's id, with the group appended if the stream has more than one tombstone; see {@link #idIn}
+     * @param held the name and subjects that the stream owned in its account, which other streams may take over
      * @param remaining members that haven't reported the durable destruction of their data
-     * @param replicas how many members there were; 1 where nobody knows, and all of them have to be gone
+     * @param replicas how many members there were; 1 if unknown, in which case all of them must be gone
      */
     public record Tombstone(
             StreamId id, int number, GroupId group, Holding held, List<PeerId> remaining, int replicas) {
@@ -238,7 +241,7 @@ public record MetaImage(
             remaining = List.copyOf(remaining);
         }
 
-        /** For the second tombstone of a stream: it was in two groups. */
+        /** The id for a stream's second tombstone, if the stream was in two groups. */
         public static StreamId idIn(GroupId group, StreamId stream) {
             return new StreamId(stream.value() + "/" + group);
         }
@@ -247,20 +250,20 @@ public record MetaImage(
             return id.equals(stream) || id.equals(idIn(group, stream));
         }
 
-        /** The same once the peer has nothing of it any more. */
+        /** A copy for after the peer has destroyed its data. */
         public Tombstone without(PeerId peer) {
             List<PeerId> others =
                     remaining.stream().filter(other -> !other.equals(peer)).toList();
             return new Tombstone(id, number, group, held, others, replicas);
         }
 
-        /** True once a majority of the members is gone: nothing is acknowledged under the old stream any more. */
+        /** True once a majority of the members is gone, so that the old stream can't acknowledge any more messages. */
         public boolean isStopped() {
             return replicas - remaining.size() > replicas / 2;
         }
     }
 
-    /** What a stream has for itself in its account: a name, and the subjects whose messages it takes. */
+    /** The name and the subjects that a stream owns exclusively in its account. */
     public record Holding(String account, String name, List<String> subjects) {
         public Holding {
             subjects = List.copyOf(subjects);
@@ -270,7 +273,7 @@ public record MetaImage(
             return new Holding(account, config.name(), config.subjects());
         }
 
-        /** Whether they have the name or any subject in common, so that only one of the two can have it. */
+        /** Whether the two share the name or any subject, and so conflict. */
         public boolean overlaps(Holding other) {
             return account.equals(other.account)
                     && (name.equals(other.name) || StreamConfigRules.overlaps(subjects, other.subjects));

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of one stream's peers that is under way, with what it takes to go back.
+ * A change of one stream's peers that is in progress, with the information needed to revert it.
  *
- * <p>A move is diverted in two steps, because only the group knows who its members are at this moment. While {@code divertedTo}
- * is set, the group's leader begins no change of members, and reports once the image shows all changes that were made. Then
- * the move goes on from there.
+ * <p>A move is diverted in two steps, because only the group knows its current members. While {@code divertedTo} is
+ * set, the group's leader starts no membership change, and reports once the image shows all changes made so far. The
+ * move then continues from that state.
  *
  * @param begunAtNanos since the epoch
- * @param originPeers who carried the stream before
- * @param originPlacement of the stream's config before
- * @param divertedTo the peers that are wanted now in the place of those that it was heading for; empty where there are none
+ * @param originPeers the stream's peers before the move
+ * @param originPlacement the placement in the stream's config before the move
+ * @param divertedTo the new target peers, which replace the previous target; empty if the move isn't diverted
  */
 public record Move(
         Cause cause,
@@ -29,30 +29,33 @@ public record Move(
         divertedTo = List.copyOf(divertedTo);
     }
 
-    /** Why peers change. */
+    /** The reason for a move. */
     public enum Cause {
-        /** A node was removed or is evacuated: all streams of the group go along, and nobody can cancel it. */
+        /**
+         * A node was removed or is being evacuated. All streams of the group move together, and the move can't be
+         * cancelled.
+         */
         WHOLE_GROUP,
-        /** Another number of replicas. */
+        /** The replica count changed. */
         SCALE,
-        /** Another placement, or a request to move. */
+        /** The placement changed, or a move was requested. */
         RELOCATION,
         /** One peer of one stream is replaced. */
         PEER_REMOVAL
     }
 
     /**
-     * What is asked for.
+     * A request for a move.
      *
-     * @param leaving name of a node that is to carry the stream no longer; empty where none is named
-     * @param tags that new peers must have, beyond those of the stream's config
+     * @param leaving name of a node that must no longer host the stream; empty for none
+     * @param tags tags that new peers must have, in addition to those in the stream's config
      */
-    public record Wish(Cause cause, String leaving, List<String> tags) {
-        public Wish {
+    public record MoveTarget(Cause cause, String leaving, List<String> tags) {
+        public MoveTarget {
             tags = List.copyOf(tags);
         }
 
-        public Wish(Cause cause, String leaving) {
+        public MoveTarget(Cause cause, String leaving) {
             this(cause, leaving, List.of());
         }
     }
@@ -61,7 +64,7 @@ public record Move(
         return new Move(cause, begunAtNanos, originPeers, originPlacement, peers);
     }
 
-    /** Why another change can't divert this one; empty where it can. The rules are those of nats-server. */
+    /** Why another change can't divert this move; empty if it can. The rules are those of nats-server. */
     public Optional<JetStreamApiError> refuse(Cause other) {
         if (cause == Cause.RELOCATION && (other == Cause.RELOCATION || other == Cause.SCALE)) {
             return Optional.of(JetStreamApiError.MOVE_IN_PROGRESS);

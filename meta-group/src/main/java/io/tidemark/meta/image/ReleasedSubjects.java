@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Subjects that an update took from a stream, until the stream's leader has reported that its log has applied the loss:
- * before, the stream may still acknowledge messages of them. A stream that is deleted first leaves them to its tombstone.
+ * Subjects that an update removed from a stream. They are tracked until the stream's leader reports that its log has
+ * applied the update, because until then the stream may still acknowledge messages on them. If the stream is deleted
+ * first, they pass to its tombstone.
  *
- * @param revision of the meta group's change that took them
+ * @param revision of the meta group's change that removed them
  */
 public record ReleasedSubjects(long revision, List<String> subjects) {
-    /** Subjects that are remembered of one stream; more of them are remembered as all. */
+    /** The most subjects tracked per stream; beyond that, all subjects count as released. */
     static final int MAX_SUBJECTS = 1_000;
 
     private static final List<String> ALL = List.of(">");
@@ -19,7 +20,7 @@ public record ReleasedSubjects(long revision, List<String> subjects) {
         subjects = List.copyOf(subjects);
     }
 
-    /** What is given up after an update, by ascending revision. */
+    /** The released subjects after an update, by ascending revision. */
     static List<ReleasedSubjects> after(
             List<ReleasedSubjects> before, List<String> from, List<String> to, long revision) {
         List<String> lost =

@@ -11,21 +11,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who carries a stream, which of them have lost their copy, and who is on the way in or out.
+ * The peers that host a stream, and which of them are recovering a lost replica, joining or leaving.
  *
- * @param peers the members that its group should have
- * @param initialMembers the members that formed it, by the ids they had then: nobody else may start without being staged
- * @param recovery the peers whose copy is lost or damaged or being moved, and how far that is; those that are to leave stand
- *     here alone
- * @param revision of the meta group's last change to any of this: who acts on it names it, and is refused where it is
- *     another by then
- * @param former the group that the stream is leaving: the founders begin with what that one holds of it; null once they have
- * @param move null where no peers change, or those of a whole group do and haven't turned back
+ * @param peers the desired members of the stream's group
+ * @param initialMembers the members that bootstrapped the group, by the ids they had then; any other peer must be
+ *     staged before it starts
+ * @param recovery the current phase of each peer whose replica is lost, corrupt or being moved; peers that are leaving
+ *     appear only here
+ * @param revision of the meta group's last change to this record; a command based on it names the revision, and is
+ *     rejected if that is outdated
+ * @param former the group that the stream is leaving, whose data seeds the initial members; null once they have started
+ * @param move null if no peers are changing, or if a whole group is moving and hasn't turned back
  */
 public record Replicas(
         List<PeerId> peers,
         List<PeerId> initialMembers,
-        Map<PeerId, Recovery> recovery,
+        Map<PeerId, Phase> recovery,
         long revision,
         @Nullable GroupId former,
         @Nullable Move move) {
@@ -35,23 +36,23 @@ public record Replicas(
         recovery = Collections.unmodifiableMap(new TreeMap<>(recovery));
     }
 
-    /** The steps of a repair, in their order. Each is left once what it waits for is durable. */
-    public enum Recovery {
-        /** The group's leader is to take the peer out of the configuration. */
+    /** The phases of a replica's recovery or move, in order. A phase is left once its result is durable. */
+    public enum Phase {
+        /** The group's leader must remove the peer from the Raft configuration. */
         REMOVING,
-        /** It is out: the peer is to drop what it has, and nobody else may end this step. */
+        /** The peer is removed and must drop its data; only the peer itself may finish this phase. */
         REMOVED,
-        /** The peer is to start empty, and the leader to take it in and fill it. */
+        /** The peer must start empty, and the leader must add it and catch it up. */
         STAGING,
-        /** A new peer: it starts empty, and the leader takes it in and fills it. */
+        /** A new peer: it starts empty, and the leader adds it and catches it up. */
         JOINING,
-        /** No peer any more: the leader is to take it out, once the new ones are in. */
+        /** No longer a peer: the leader must remove it once the new peers have joined. */
         RETIRING,
-        /** It is out: it is to drop what it has. */
+        /** The peer is removed and must drop its data. */
         RETIRED;
 
-        /** Null behind the last. */
-        public @Nullable Recovery next() {
+        /** Null after the last phase. */
+        public @Nullable Phase next() {
             return switch (this) {
                 case REMOVING -> REMOVED;
                 case REMOVED -> STAGING;
@@ -61,19 +62,19 @@ public record Replicas(
         }
     }
 
-    /** A group that is to be formed. */
+    /** The replicas of a group that is to be bootstrapped. */
     public static Replicas bootstrap(List<PeerId> peers, long revision) {
         return new Replicas(peers, peers, Map.of(), revision, null, null);
     }
 
-    /** A group of the same peers that is to be formed with a stream of this one, which is the {@code former} one. */
-    public Replicas apart(GroupId leaving, long atRevision) {
+    /** The replicas of a new group on the same peers, for a stream that is split off from the group {@code leaving}. */
+    public Replicas splitFrom(GroupId leaving, long atRevision) {
         return new Replicas(peers, peers, Map.of(), atRevision, leaving, null);
     }
 
     /**
-     * The same once all founders have begun with what their stream brought along. Those that are on their way out may not
-     * have, and don't begin any more: the group doesn't begin with nothing.
+     * A copy for after all initial members have started from the stream's seed. Members that are leaving may not have
+     * started, and no longer count as initial members, so that the group can't start empty.
      */
     public Replicas settled() {
         List<PeerId> begun = initialMembers.stream()
@@ -82,81 +83,85 @@ public record Replicas(
         return new Replicas(peers, begun, recovery, revision, null, move);
     }
 
-    /** The same when nobody may form the group any more: a founder that comes without its copy has lost the seed, too. */
+    /**
+     * A copy in which no peer may bootstrap the group any more: an initial member that returns without its replica has
+     * lost the seed too.
+     */
     public Replicas withoutInitialMembers() {
         return new Replicas(peers, List.of(), recovery, revision, former, move);
     }
 
     /**
-     * Whether the group has taken in a peer that didn't form it. A founder that holds nothing must not form it again then: the
-     * founders may be a majority by themselves, and may have begun with a seed that is gone.
+     * Whether a peer other than the initial members has joined the group. From then on, an initial member without data
+     * must not bootstrap the group again: the initial members may form a majority by themselves, and may have started
+     * from a seed that no longer exists.
      */
-    public boolean hasTakenIn() {
+    public boolean hasAddedMembers() {
         return peers.stream().anyMatch(peer -> !initialMembers.contains(peer) && !recovery.containsKey(peer));
     }
 
-    /** Whether the peer's copy is being repaired or moved. */
+    /** Whether the peer's replica is being recovered or moved. */
     public boolean isRecovering(PeerId peer) {
         return recovery.containsKey(peer);
     }
 
-    /** Whether the peer has lost its copy, and isn't filled again yet. */
+    /** Whether the peer has lost its replica and hasn't caught up again yet. */
     public boolean isUnderRepair(PeerId peer) {
-        Recovery phase = recovery.get(peer);
-        return phase == Recovery.REMOVING || phase == Recovery.REMOVED || phase == Recovery.STAGING;
+        Phase phase = recovery.get(peer);
+        return phase == Phase.REMOVING || phase == Phase.REMOVED || phase == Phase.STAGING;
     }
 
-    /** The members that the group should have now: a copy that is to be dropped must not count. */
+    /** The members that the group should have now, excluding replicas that are to be dropped. */
     public List<PeerId> members() {
         return peers.stream()
-                .filter(peer -> switch (recovery.getOrDefault(peer, Recovery.STAGING)) {
+                .filter(peer -> switch (recovery.getOrDefault(peer, Phase.STAGING)) {
                     case STAGING, JOINING -> true;
                     case REMOVING, REMOVED, RETIRING, RETIRED -> false;
                 })
                 .toList();
     }
 
-    /** True where fewer copies than a majority are left: nobody could say what was acknowledged. */
+    /** True if fewer than a majority of the replicas are left, so that the acknowledged state can't be determined. */
     public boolean hasLostMajority() {
         int sound = 0;
         int all = 0;
         for (PeerId peer : holders()) {
-            Recovery phase = recovery.get(peer);
-            boolean isPart = phase != Recovery.JOINING && phase != Recovery.RETIRED;
+            Phase phase = recovery.get(peer);
+            boolean isPart = phase != Phase.JOINING && phase != Phase.RETIRED;
             all += isPart ? 1 : 0;
-            sound += phase == null || phase == Recovery.RETIRING ? 1 : 0;
+            sound += phase == null || phase == Phase.RETIRING ? 1 : 0;
         }
         return 2 * sound <= all;
     }
 
-    /** Everybody who may have a copy, wanted or not. */
+    /** All peers that may hold a replica, desired or not. */
     public List<PeerId> holders() {
         List<PeerId> holders = new ArrayList<>(peers);
         recovery.keySet().stream().filter(peer -> !peers.contains(peer)).forEach(holders::add);
         return holders;
     }
 
-    /** Whether peers are on their way in or out, or one that is out has yet to drop its copy. */
+    /** Whether peers are joining or leaving, or a removed peer has yet to drop its replica. */
     public boolean isMoving() {
-        return areMembersChanging() || recovery.containsValue(Recovery.RETIRED);
+        return areMembersChanging() || recovery.containsValue(Phase.RETIRED);
     }
 
-    /** Whether peers are on their way in or out. One that is out doesn't count: it may be away for ever. */
+    /** Whether peers are joining or leaving. A removed peer doesn't count, because it may be down forever. */
     public boolean areMembersChanging() {
-        return isDiverted() || recovery.containsValue(Recovery.JOINING) || recovery.containsValue(Recovery.RETIRING);
+        return isDiverted() || recovery.containsValue(Phase.JOINING) || recovery.containsValue(Phase.RETIRING);
     }
 
-    /** Whether the group's leader is to halt the move: see {@link Move}. */
+    /** Whether the group's leader must halt the move; see {@link Move}. */
     public boolean isDiverted() {
         return move != null && !move.divertedTo().isEmpty();
     }
 
-    /** The peers once the move is over. */
+    /** The peers after the move has finished. */
     public List<PeerId> destination() {
         return move != null && isDiverted() ? move.divertedTo() : peers;
     }
 
-    /** The same as part of that move, which is forgotten where it is over. */
+    /** A copy that is part of the given move; the move is cleared if it has finished. */
     public Replicas during(@Nullable Move present, long atRevision) {
         Replicas next = new Replicas(peers, initialMembers, recovery, atRevision, former, present);
         return next.areMembersChanging()
@@ -164,41 +169,41 @@ public record Replicas(
                 : new Replicas(peers, initialMembers, recovery, atRevision, former, null);
     }
 
-    /** With other peers: new ones come in before old ones go. */
+    /** A copy with other peers; new ones join before old ones leave. */
     public Replicas moved(List<PeerId> next, long atRevision) {
-        TreeMap<PeerId, Recovery> phases = new TreeMap<>();
+        TreeMap<PeerId, Phase> phases = new TreeMap<>();
         for (PeerId peer : next) {
-            Recovery phase = recovery.get(peer);
-            if (!peers.contains(peer) && phase != Recovery.RETIRING) {
-                phases.put(peer, Recovery.JOINING);
-            } else if (phase != null && phase != Recovery.RETIRING) {
+            Phase phase = recovery.get(peer);
+            if (!peers.contains(peer) && phase != Phase.RETIRING) {
+                phases.put(peer, Phase.JOINING);
+            } else if (phase != null && phase != Phase.RETIRING) {
                 phases.put(peer, phase);
             }
         }
         for (PeerId peer : holders()) {
             if (!next.contains(peer)) {
-                phases.put(peer, recovery.get(peer) == Recovery.RETIRED ? Recovery.RETIRED : Recovery.RETIRING);
+                phases.put(peer, recovery.get(peer) == Phase.RETIRED ? Phase.RETIRED : Phase.RETIRING);
             }
         }
         return new Replicas(next, initialMembers, phases, atRevision, former, move);
     }
 
     /**
-     * Why the peer's damaged copy can't be given up now; empty where it may. It may only where a majority keeps its
-     * copies, and those can agree on it without the damaged one.
+     * Why the peer's corrupt replica can't be discarded now; empty if it can. It can only if a majority keeps its
+     * replicas and can agree on the change without the corrupt one.
      *
-     * @param seen the revision of the replicas that the report was made from: damage of a copy that has been replaced since
-     *     is none
+     * @param seen the revision of the replicas that the report is based on; a report about a replica that has since
+     *     been replaced is void
      */
     public Optional<String> refuseRepair(PeerId peer, long seen) {
-        Recovery phase = recovery.get(peer);
-        if (!peers.contains(peer) || seen != revision || phase == Recovery.REMOVING || phase == Recovery.REMOVED) {
+        Phase phase = recovery.get(peer);
+        if (!peers.contains(peer) || seen != revision || phase == Phase.REMOVING || phase == Phase.REMOVED) {
             return Optional.of("the replicas have changed since");
         }
         if (areMembersChanging()) {
             return Optional.of("the stream is being moved");
         }
-        Replicas without = with(peer, Recovery.REMOVING, seen);
+        Replicas without = with(peer, Phase.REMOVING, seen);
         if (without.hasLostMajority()) {
             return Optional.of("no majority of the stream's copies would be left");
         }
@@ -207,8 +212,8 @@ public record Replicas(
                 : Optional.empty();
     }
 
-    public Replicas with(PeerId peer, @Nullable Recovery phase, long atRevision) {
-        TreeMap<PeerId, Recovery> next = new TreeMap<>(recovery);
+    public Replicas with(PeerId peer, @Nullable Phase phase, long atRevision) {
+        TreeMap<PeerId, Phase> next = new TreeMap<>(recovery);
         if (phase == null) {
             next.remove(peer);
         } else {
@@ -217,12 +222,12 @@ public record Replicas(
         return new Replicas(peers, initialMembers, next, atRevision, former, move).during(move, atRevision);
     }
 
-    /** With the node's new incarnation, which has nothing, in the place of the old one. */
+    /** A copy in which the node's new, empty incarnation replaces the old one. */
     public Replicas replaced(PeerId old, PeerId successor, long atRevision) {
         List<PeerId> next =
                 peers.stream().map(peer -> peer.equals(old) ? successor : peer).toList();
         return new Replicas(next, initialMembers, recovery, atRevision, former, move)
                 .with(old, null, atRevision)
-                .with(successor, Recovery.STAGING, atRevision);
+                .with(successor, Phase.STAGING, atRevision);
     }
 }

@@ -1,4 +1,4 @@
 package io.tidemark.meta.image;
 
-/** A stream's random identity; a stream deleted and created again under its name has another one. */
+/** A stream's random id; a stream that is deleted and recreated under the same name gets a new one. */
 public record StreamId(String value) {}

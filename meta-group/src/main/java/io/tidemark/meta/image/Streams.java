@@ -19,8 +19,9 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * The streams of an image by their numbers, also found by name, id and group. Immutable: a change makes another one that
- * shares most of this one's memory, and knows what is different, so that nobody has to look at all streams after each change.
+ * The streams of an image, keyed by number and also indexed by name, id and group. Immutable: a change creates a new
+ * instance that shares most of its memory with this one and tracks the difference, so that no caller has to scan all
+ * streams after each change.
  */
 public final class Streams extends MapView<Integer, StreamAssignment> {
     public static final Streams NONE = new Streams(
@@ -65,7 +66,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         return all;
     }
 
-    /** With the stream in the place of the one that has its number. */
+    /** A copy with this stream, replacing any stream with the same number. */
     public Streams with(StreamAssignment stream) {
         StreamAssignment before = byNumber.get(stream.number());
         Streams rest = before == null ? this : without(before);
@@ -94,7 +95,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                 unsettled.minus(number));
     }
 
-    /** Without the key where nothing is left under it. */
+    /** Applies the change to one key's map, and removes the key if that map becomes empty. */
     private static <A, K extends Comparable<? super K>> PMap<A, PSortedMap<K, StreamAssignment>> changed(
             PMap<A, PSortedMap<K, StreamAssignment>> all,
             A key,
@@ -105,10 +106,10 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
     }
 
     private static boolean isUnsettled(StreamAssignment stream) {
-        return !stream.givenUp().isEmpty() || stream.replicas().former() != null;
+        return !stream.released().isEmpty() || stream.replicas().former() != null;
     }
 
-    /** A stream that others mirror, whether it exists or not. */
+    /** The origin of a mirror, whether or not that stream exists. */
     private record Origin(String account, String name) {}
 
     private PMap<Origin, PSortedMap<String, StreamAssignment>> mirrorsChanged(
@@ -124,12 +125,12 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         return mirrors.getOrDefault(new Origin(account, name), TreePMap.empty()).keySet();
     }
 
-    /** Numbers of the streams that may be otherwise than in an earlier image, those that are new or gone among them. */
+    /** The numbers of the streams that may differ from an earlier image, including new and deleted ones. */
     public Set<Integer> since(Streams earlier) {
         return byNumber.since(earlier.byNumber);
     }
 
-    /** The account's, by name. */
+    /** The account's streams, by name. */
     public SortedMap<String, StreamAssignment> of(String account) {
         PSortedMap<String, StreamAssignment> names = byAccount.get(account);
         return names == null ? TreePMap.empty() : names;
@@ -140,20 +141,20 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         return number == null ? null : byNumber.get(number);
     }
 
-    /** The streams that live in the group. */
+    /** The streams in the group. */
     public Collection<StreamAssignment> in(GroupId group) {
         PSortedMap<Integer, StreamAssignment> streams = byGroup.get(group);
         return streams == null ? Set.of() : streams.values();
     }
 
-    /** Whether a stream lives in the group, or still has to get what it left there. */
+    /** Whether the group holds a stream, or a stream that left it still needs its data as a seed. */
     public boolean isInUse(GroupId group) {
         return byGroup.containsKey(group)
                 || unsettled().stream()
                         .anyMatch(stream -> group.equals(stream.replicas().former()));
     }
 
-    /** One collection for each group: the streams that live in it, which have their replicas in common. */
+    /** The streams of each group, one collection per group. The streams of a group share their replicas. */
     public Collection<Collection<StreamAssignment>> groups() {
         return byGroup.values().stream()
                 .sorted(Comparator.comparing(PSortedMap::firstKey))
@@ -161,7 +162,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                 .toList();
     }
 
-    /** The streams that have given up subjects, or are leaving a group. */
+    /** The streams that have released subjects or are leaving a group. */
     public Collection<StreamAssignment> unsettled() {
         return unsettled.values();
     }

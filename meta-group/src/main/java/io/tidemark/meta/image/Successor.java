@@ -3,10 +3,10 @@ package io.tidemark.meta.image;
 import java.util.List;
 
 /**
- * The node that is to lead a group next.
+ * The target of a leadership transfer.
  *
- * @param preferred its name; empty: whichever has the tags
- * @param tags that it must have, where no name is given
+ * @param preferred the node's name; empty for any node that has the tags
+ * @param tags tags that the node must have, if no name is given
  */
 public record Successor(String preferred, List<String> tags) {
     public Successor {

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the nodes carry, held against their {@link Capacity}. */
+/** The number of groups and streams on each node, checked against the node's {@link Capacity}. */
 public final class NodeLoads {
-    /** One in so many of a node's groups is kept from an account that has most of them. */
+    /**
+     * This fraction (1/n) of a node's group limit is withheld from an account that already has more than half of it.
+     */
     private static final int KEPT_FOR_OTHERS = 16;
 
     private final MetaImage image;
@@ -32,7 +34,7 @@ public final class NodeLoads {
         }
     }
 
-    /** Why these peers can't take part in another group; empty where they can. */
+    /** The rejection if these peers can't host another group; empty if they can. */
     public Optional<Rejected> refuseGroup(List<PeerId> peers) {
         return peers.stream()
                 .filter(peer -> !takesGroup(peer))
@@ -41,7 +43,10 @@ public final class NodeLoads {
                         + " is at its limit of " + capacity(peer).groups()));
     }
 
-    /** Why the account gets no further group on these peers; empty where it does. A group counts for its first stream's. */
+    /**
+     * The rejection if the account has used up its share of groups on these peers; empty otherwise. A group counts for
+     * the account of its first stream.
+     */
     public Optional<Rejected> refuseShare(List<PeerId> peers, String account) {
         return peers.stream()
                 .filter(peer -> {
@@ -61,7 +66,7 @@ public final class NodeLoads {
                 .count();
     }
 
-    /** Why these peers can't carry so many more streams; empty where they can. */
+    /** The rejection if these peers can't host {@code more} additional streams; empty if they can. */
     public Optional<Rejected> refuseStreams(List<PeerId> peers, int more) {
         return peers.stream()
                 .filter(peer -> !takesStreams(peer, more))

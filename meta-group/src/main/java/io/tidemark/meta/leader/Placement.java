@@ -4,7 +4,7 @@ import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamPlacement;
@@ -21,24 +21,27 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Chooses a stream's peers: the nodes with room for it that carry the fewest streams, live ones before others. A majority of
- * them has to be live; one that is away takes its part when it is back. The first of them leads it first:
- * the node whose client creates it, because who creates a stream mostly uses it, and what that client sends and gets then
+ * Chooses a stream's peers: among the nodes with room, those that host the fewest streams, live nodes first. A majority
+ * of the peers must be live; a peer that is down joins when it returns. The first peer is the initial leader. That is
+ * preferably the creating client's node, because the creator is usually the stream's main user, and its traffic then
  * doesn't cross a link.
  */
 public final class Placement {
-    /** By how many streams more than another peer the creating client's node may be the first leader of. */
+    /**
+     * The creating client's node is preferred as initial leader until it has this many more such streams than another
+     * peer.
+     */
     private static final int LEAD_MAX = 8;
 
     private Placement() {}
 
     /**
-     * As many peers as asked for, the first leader first; where nodes are equally loaded, the creating client's and then by
-     * name.
+     * Chooses the requested number of peers, with the initial leader first. Among equally loaded nodes, the creating
+     * client's node comes first, then the others by name.
      *
-     * @param live names of the nodes that can be reached now
+     * @param live names of the currently reachable nodes
      * @param asker name of the creating client's node
-     * @return empty where there are too few nodes, or too few of them live
+     * @return empty if there are too few nodes, or too few live ones
      */
     public static Optional<List<PeerId>> choose(
             MetaImage image, Set<String> live, StreamConfig config, String asker, PlacementPolicy policy) {
@@ -75,21 +78,21 @@ public final class Placement {
     }
 
     /**
-     * The peers of a stream that changes: those that it has, as far as they are to stay, and new ones for the rest. Of the new
-     * ones, those come first that still hold a copy, then those that suit all streams that go along.
+     * Chooses the peers for a changing stream: the current peers that may stay, plus new ones as needed. New peers that
+     * still hold a replica are preferred, then those that suit all streams that move together.
      *
-     * @return empty where there are too few nodes
+     * @return empty if there are too few nodes
      */
     public static Optional<List<PeerId>> change(
             MetaImage image,
             Set<String> live,
             StreamAssignment stream,
             StreamConfig config,
-            Move.Wish wish,
+            Move.MoveTarget target,
             PlacementPolicy policy) {
-        String leaving = wish.leaving();
-        Map<PeerId, Recovery> phases = stream.replicas().recovery();
-        List<StreamPlacement> companions = wish.cause() == Move.Cause.WHOLE_GROUP
+        String leaving = target.leaving();
+        Map<PeerId, Phase> phases = stream.replicas().recovery();
+        List<StreamPlacement> companions = target.cause() == Move.Cause.WHOLE_GROUP
                 ? image.streams().in(stream.group()).stream()
                         .map(other -> other.config().placement())
                         .distinct()
@@ -103,17 +106,17 @@ public final class Placement {
                         .thenComparing(peer -> stream.replicas().isRecovering(peer)))
                 .limit(config.replicas())
                 .toList();
-        // What it has stays, even where two have a tag in common that should be unique.
+        // Current peers stay, even if two of them share a tag that should be unique.
         present.forEach(peer -> suitability.take(node(image, peer)));
         NodeLoads loads = new NodeLoads(image);
-        int moving = moving(image, stream, wish);
+        int moving = moving(image, stream, target);
         List<PeerId> next = new ArrayList<>(present);
         image.nodes().values().stream()
                 .filter(node -> live.contains(node.name())
                         && !node.name().equals(leaving)
                         && !stream.peers().contains(node.raft().id())
-                        && phases.get(node.raft().id()) != Recovery.RETIRED
-                        && node.hasTags(wish.tags())
+                        && phases.get(node.raft().id()) != Phase.RETIRED
+                        && node.hasTags(target.tags())
                         && suitability.fits(node))
                 .sorted(Comparator.comparing((NodeEntry node) ->
                                 !loads.takesGroup(node.raft().id())
@@ -129,9 +132,9 @@ public final class Placement {
         return next.size() < config.replicas() ? Optional.empty() : Optional.of(List.copyOf(next));
     }
 
-    /** How many streams a new peer gets by the move. */
-    public static int moving(MetaImage image, StreamAssignment stream, Move.Wish wish) {
-        return wish.cause() == Move.Cause.WHOLE_GROUP
+    /** How many streams a new peer receives through the move. */
+    public static int moving(MetaImage image, StreamAssignment stream, Move.MoveTarget target) {
+        return target.cause() == Move.Cause.WHOLE_GROUP
                 ? image.streams().in(stream.group()).size()
                 : 1;
     }
@@ -140,7 +143,7 @@ public final class Placement {
         return Objects.requireNonNull(image.nodes().get(peer.node()));
     }
 
-    /** How many nodes could carry the stream together, live or not. */
+    /** How many nodes, live or not, could host the stream together. */
     public static int suitable(MetaImage image, StreamConfig config, PlacementPolicy policy) {
         Suitability suitability = new Suitability(image, config, policy);
         return (int) image.nodes().values().stream()
@@ -149,12 +152,12 @@ public final class Placement {
                 .count();
     }
 
-    /** What keeps the stream from the nodes that there are; empty where they are only too few. */
+    /** Why the existing nodes can't host the stream; empty if there are simply too few of them. */
     public static String obstacles(MetaImage image, StreamConfig config, PlacementPolicy policy) {
         return new Suitability(image, config, policy).reasons();
     }
 
-    /** How many streams each peer stands in. */
+    /** Counts, for each peer, the streams for which {@code peersOf} lists it. */
     private static Map<PeerId, Integer> count(MetaImage image, Function<StreamAssignment, Collection<PeerId>> peersOf) {
         Map<PeerId, Integer> counts = new HashMap<>();
         for (Collection<StreamAssignment> group : image.streams().groups()) {

@@ -9,24 +9,29 @@ import io.tidemark.stream.model.config.StreamConfig.Storage;
 import java.util.List;
 
 /**
- * What streams reserve on the nodes that carry them: each its {@code max_bytes}, on each node. The leader looks before it
- * proposes, by the image that it has; nothing of it is judged in apply.
+ * Checks storage reservations: each stream reserves its {@code max_bytes} on every node that hosts it. The leader
+ * checks against its image before it proposes; apply doesn't check reservations.
  */
 public final class Reservations {
     private Reservations() {}
 
-    /** Whether the node's limit has room for one more stream; one without {@code max_bytes} asks for a single byte. */
+    /**
+     * Whether the node's limit has room for one more stream; a stream without {@code max_bytes} needs a single byte.
+     */
     static boolean hasRoom(MetaImage image, NodeEntry node, StreamConfig config) {
         long bytes = config.limits().maxBytes() < 0 ? 1 : config.limits().maxBytes();
         return hasRoom(image, node, config.storage(), bytes);
     }
 
-    /** Whether the nodes that carry the stream have room for what it asks for beyond what it has. */
+    /** Whether the stream's nodes have room for the increase in its reservation. */
     public static boolean haveRoom(MetaImage image, StreamAssignment stream, StreamConfig next) {
         return haveRoom(image, stream.peers(), next.storage(), reserved(next) - reserved(stream.config()), 0);
     }
 
-    /** Whether the nodes have room for so many more bytes, also if other commands under way reserve {@code coming} on them. */
+    /**
+     * Whether the nodes have room for {@code more} bytes, even if other commands in flight reserve {@code coming} bytes
+     * on them.
+     */
     public static boolean haveRoom(MetaImage image, List<PeerId> peers, Storage storage, long more, long coming) {
         return more <= 0
                 || peers.stream()
@@ -52,7 +57,7 @@ public final class Reservations {
         return Math.max(0, config.limits().maxBytes());
     }
 
-    /** Both are at least 0. */
+    /** A saturating sum of two non-negative numbers. */
     public static long sum(long one, long other) {
         return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
     }

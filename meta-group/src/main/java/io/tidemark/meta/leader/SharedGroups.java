@@ -13,21 +13,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Lets new streams share the groups of others once their nodes carry enough groups: each one costs threads, buffers and
- * heartbeats, however quiet its streams are.
+ * Places new streams into existing Raft groups once their nodes host enough groups. Each group costs threads, buffers
+ * and heartbeats, however idle its streams are.
  */
 public final class SharedGroups {
-    /** By how many streams more than another a group may have that the creating client's node leads first. */
+    /**
+     * A group whose initial leader is the creating client's node is preferred until it has this many more streams than
+     * another.
+     */
     private static final int LEAD_MAX = 8;
 
     private SharedGroups() {}
 
     /**
-     * The group that a new stream is to join: the one with the fewest streams, those before others that the first of its
-     * peers leads first.
+     * Chooses the group that a new stream joins: the one with the fewest streams, preferring groups whose initial
+     * leader is the first of {@code peers}.
      *
-     * @param peers who would form a group of its own
-     * @return empty where it gets a group of its own
+     * @param peers the nodes that would form the stream's own group
+     * @return empty if the stream gets its own group
      */
     public static Optional<GroupId> choose(
             MetaImage image, Set<String> live, StreamConfig config, List<PeerId> peers, PlacementPolicy policy) {
@@ -54,7 +57,9 @@ public final class SharedGroups {
                 .map(group -> first(group).group());
     }
 
-    /** Whether these nodes are given another group, beside so many that the image doesn't show yet. */
+    /**
+     * Whether these nodes can get another group, in addition to {@code coming} groups that the image doesn't show yet.
+     */
     public static boolean haveSpare(MetaImage image, List<PeerId> peers, int coming, PlacementPolicy policy) {
         return haveSpare(new NodeLoads(image), peers, coming, policy);
     }

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which nodes a stream may be placed on, and why not on the others: by their room, their tags, and those of the nodes that
- * were taken before.
+ * Decides which nodes are eligible for a stream, and explains why others aren't: by their storage, their tags, and the
+ * tags of the nodes already chosen.
  */
 final class Suitability {
     /** A node with this tag gets no streams. */
@@ -23,7 +23,7 @@ final class Suitability {
 
     private final MetaImage image;
     private final StreamConfig config;
-    /** Empty where replicas may have all tags in common. */
+    /** Empty if replicas may share all tags. */
     private final String uniqueTag;
 
     private final Set<String> taken = new HashSet<>();
@@ -40,19 +40,19 @@ final class Suitability {
         return isTagged(node) && Reservations.hasRoom(image, node, config);
     }
 
-    /** Whether the node has the tags that are asked for, and none of those that aren't wanted. */
+    /** Whether the node has all required tags and no excluded one. */
     boolean isTagged(NodeEntry node) {
         return !node.tags().contains(EXCLUDED) && hindrance(node).isEmpty();
     }
 
-    /** The first tag of the stream's that speaks against the node. */
+    /** The first of the stream's placement tags that rules the node out. */
     private Optional<String> hindrance(NodeEntry node) {
         return config.placement().tags().stream()
                 .filter(tag -> !node.hasTag(tag))
                 .findFirst();
     }
 
-    /** Takes the node, unless one was taken that it mustn't share a stream with. */
+    /** Chooses the node, unless the unique tag rule forbids it. */
     boolean take(NodeEntry node) {
         if (uniqueTag.isEmpty()) {
             return true;
@@ -62,13 +62,13 @@ final class Suitability {
         return !own.isEmpty() && taken.add(own.get(0));
     }
 
-    /** Takes members of the cluster; false where two of them mustn't share a stream. */
+    /** Chooses these cluster members; false if they violate the unique tag rule. */
     boolean takeAll(List<PeerId> peers) {
         return peers.stream()
                 .allMatch(peer -> take(Objects.requireNonNull(image.nodes().get(peer.node()))));
     }
 
-    /** Why there are too few nodes, in the words of nats-server. */
+    /** Why there are too few nodes, worded as in nats-server. */
     String reasons() {
         Set<String> missing = new TreeSet<>();
         Set<String> excluded = new TreeSet<>();

@@ -10,13 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What it takes for a node with another store to take over a name. The leader looks before it proposes: the store that had
- * the name is lost to the cluster for ever afterwards, so it has to be gone, and nothing may hang on it alone.
+ * The conditions under which a node with a different store may take over a node name. The leader checks them before it
+ * proposes. The previous store is then permanently lost to the cluster, so it must be down, and no data may depend on
+ * it alone.
  */
 public final class Takeover {
     private Takeover() {}
 
-    /** Null where the node has a name of its own, or comes with the same store. */
+    /** The store that currently owns the node's name; null if the name is new or the store is the same. */
     public static @Nullable PeerId ownerBefore(MetaImage image, NodeEntry node) {
         NodeEntry owner = image.nodes().get(node.name());
         return owner == null || owner.raft().id().equals(node.raft().id())
@@ -24,7 +25,7 @@ public final class Takeover {
                 : owner.raft().id();
     }
 
-    /** Names of the streams that would lose a majority of their copies with this store. */
+    /** The names of the streams that would lose their majority of replicas without this store. */
     public static List<String> lost(MetaImage image, PeerId owner) {
         return image.streams().values().stream()
                 .filter(stream -> stream.peers().contains(owner)
@@ -35,7 +36,9 @@ public final class Takeover {
                 .toList();
     }
 
-    /** Whether other stores keep a majority of the metadata and of each stream that this one holds anything of. */
+    /**
+     * Whether the other stores keep a majority of the meta group and of every stream for which this store holds data.
+     */
     public static boolean isDispensable(MetaImage image, PeerId store) {
         long otherVoters = image.nodes().values().stream()
                 .map(NodeEntry::raft)
@@ -46,7 +49,7 @@ public final class Takeover {
                         .map(StreamAssignment::replicas)
                         .filter(replicas -> replicas.holders().contains(store))
                         .noneMatch(replicas -> replicas.former() != null
-                                || replicas.with(store, Replicas.Recovery.REMOVING, 0)
+                                || replicas.with(store, Replicas.Phase.REMOVING, 0)
                                         .hasLostMajority());
     }
 }

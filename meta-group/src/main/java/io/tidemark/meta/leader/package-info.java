@@ -1,4 +1,7 @@
-/** What the meta group's leader decides before it proposes: where a stream lives. */
+/**
+ * Decisions that the meta leader makes before it proposes: stream placement, group sharing, capacity and storage
+ * checks, and node name takeover.
+ */
 @NullMarked
 package io.tidemark.meta.leader;
 

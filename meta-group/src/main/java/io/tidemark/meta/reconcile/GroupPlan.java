@@ -15,14 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The difference between what should be here and what is: a pure function, whose order is the order of importance. */
+/** A pure function that computes the steps from this node's actual state to the desired state, in order of priority. */
 final class GroupPlan {
-    /** Other nodes in the place of those that have left the cluster. */
-    static final Move.Wish REPLACE_LOST = new Move.Wish(Move.Cause.WHOLE_GROUP, "");
+    /** The move that replaces nodes which have left the cluster. */
+    static final Move.MoveTarget REPLACE_LOST = new Move.MoveTarget(Move.Cause.WHOLE_GROUP, "");
 
     private GroupPlan() {}
 
-    /** Empty where nothing is to be done. Steps for different groups don't depend on each other. */
+    /** Empty if there is nothing to do. Steps for different groups are independent. */
     static List<Step> steps(PlanInput now) {
         List<Step> steps = new ArrayList<>();
         Set<GroupId> explained = new HashSet<>();
@@ -31,8 +31,8 @@ final class GroupPlan {
             group(now, streams, steps);
         }
         for (StreamAssignment stream : now.image().streams().unsettled()) {
-            if (stream.givenUpAt() > 0 && now.led().containsKey(stream.group())) {
-                steps.add(new Step.ReportApplied(stream.id(), stream.number(), stream.givenUpAt()));
+            if (stream.releasedAt() > 0 && now.led().containsKey(stream.group())) {
+                steps.add(new Step.ReportApplied(stream.id(), stream.number(), stream.releasedAt()));
             }
             GroupId former = stream.replicas().former();
             if (former != null) {
@@ -69,7 +69,7 @@ final class GroupPlan {
         StreamAssignment any = streams.iterator().next();
         ReplicaPlan.step(now, any).ifPresent(steps::add);
         if (any.peers().contains(now.self()) && any.replicas().hasLostMajority()) {
-            streams.forEach(stream -> steps.add(new Step.SayLost(stream)));
+            streams.forEach(stream -> steps.add(new Step.WarnLost(stream)));
         }
         List<Peer> members = now.led().get(any.group());
         if (members != null) {
@@ -78,10 +78,10 @@ final class GroupPlan {
     }
 
     /**
-     * A stream that gets a group of its own: the former one lets go of it, and is kept until all founders of the new one have
-     * what it holds.
+     * Plans for a stream that moves to its own group. The former group releases the stream, and is kept until all
+     * initial members of the new group have its data.
      *
-     * @param isLast whether nobody else is in the former group
+     * @param isLast whether no other stream is in the former group
      */
     private static void move(PlanInput now, StreamAssignment stream, GroupId former, boolean isLast, List<Step> steps) {
         if (now.led().containsKey(former)) {
@@ -108,7 +108,10 @@ final class GroupPlan {
                         : new Step.Report(tombstone.id(), tombstone.group()));
     }
 
-    /** A leader that is to leave is taken out by its successor: Ratis would close it while it may still be applying. */
+    /**
+     * A leader that must leave is removed by its successor, because Ratis would close it while it may still be applying
+     * entries.
+     */
     private static Step changeMeta(PlanInput now, List<Peer> wanted) {
         if (wanted.stream().anyMatch(member -> member.id().equals(now.self()))) {
             return new Step.ChangeMembers(now.meta().id(), now.meta().members(), wanted);
@@ -118,7 +121,7 @@ final class GroupPlan {
                 .min(Comparator.comparing(
                         member -> !now.live().contains(member.id().node())))
                 .orElseThrow();
-        return new Step.HandOver(now.meta().id(), successor.id());
+        return new Step.TransferLeadership(now.meta().id(), successor.id());
     }
 
     private static void meta(PlanInput now, List<Step> steps) {

@@ -12,15 +12,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which members the meta group should have next: one, three or five voters; every further node listens. One voter comes or
- * goes at a time, and a second or fourth one comes only when the next is there, too: two voters survive less than one.
+ * Computes the meta group's next membership: one, three or five voters, with all further nodes as listeners. Voters are
+ * added or removed one at a time. A second or fourth voter is added only if the next one is also available, because two
+ * voters tolerate less than one does.
  */
 final class MetaMembership {
     private static final int MAX_VOTERS = 5;
 
     private MetaMembership() {}
 
-    /** The next members, sorted by name; empty where the present ones are right, or nothing better can be reached. */
+    /** The next members, sorted by name; empty if the current ones are right or no improvement is possible. */
     static Optional<List<Peer>> next(List<Peer> current, Map<String, NodeEntry> nodes, Set<String> live) {
         Optional<Peer> gone = current.stream()
                 .filter(member -> member.kind() == Peer.Kind.VOTER && !isKnown(member, nodes))
@@ -56,7 +57,10 @@ final class MetaMembership {
         return wanted.isEmpty() || kinds(wanted).equals(kinds(current)) ? Optional.empty() : Optional.of(wanted);
     }
 
-    /** A removed node may still run, and be needed for a majority: then its successor comes first, or it stays for now. */
+    /**
+     * A removed node may still be running and be needed for the quorum. Then its successor is added first, or it stays
+     * for now.
+     */
     private static Optional<List<Peer>> without(
             Peer gone, List<Peer> current, Map<String, NodeEntry> nodes, Set<String> live) {
         List<Peer> next = new ArrayList<>(current);
@@ -93,7 +97,7 @@ final class MetaMembership {
         return node != null && node.raft().id().equals(member.id());
     }
 
-    /** Another address alone is no change of members. */
+    /** A changed address alone isn't a membership change. */
     private static Map<PeerId, Peer.Kind> kinds(List<Peer> members) {
         return members.stream().collect(Collectors.toMap(Peer::id, Peer::kind));
     }

@@ -10,16 +10,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the plan is made from.
+ * The input for a reconciliation plan.
  *
- * @param upToDate whether the image was as new as its leader's once since this node's start: a group that isn't on disk is
- *     formed only then, because an older image may show a stream that is deleted, destroyed and forgotten
- * @param running the streams' groups that run here
- * @param onDisk the groups that this node holds anything of, the meta group left out
+ * @param upToDate whether the image has caught up with the leader's at least once since this node started. Only then is
+ *     a group that isn't on disk created, because an older image may show a stream that has since been deleted,
+ *     destroyed and forgotten
+ * @param running the stream groups that run on this node
+ * @param onDisk the groups for which this node holds data, except the meta group
  * @param damaged those of them that can't run
- * @param led those that this node leads and whose members aren't being changed, with their members
- * @param whole those of them that a stream has got for itself, and that all their founders have begun with
- * @param live names of the nodes that can be reached, this one included
+ * @param led the groups that this node leads and that have no membership change in progress, with their members
+ * @param whole the led groups that were split off for one stream and whose initial members have all started
+ * @param live names of the reachable nodes, including this one
  */
 record PlanInput(
         MetaImage image,
@@ -37,7 +38,7 @@ record PlanInput(
     /**
      * The meta group as this node sees it.
      *
-     * @param leads whether this node leads it; if not, the members don't matter
+     * @param leads whether this node is its leader; if not, the members are irrelevant
      */
     record MetaMembers(GroupId id, boolean leads, List<Peer> members) {}
 }

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop that brings this node closer to what the image wants: at start, after every change, on a slow tick. It may run at
- * any time and any number of times. Owned by the meta thread; at most one step per group is under way.
+ * The loop that reconciles this node with the desired state in the image: at start, after every change, and on a slow
+ * tick. It may run at any time and any number of times. Owned by the meta thread; at most one step per group is in
+ * flight.
  */
 public final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
@@ -46,7 +47,7 @@ public final class Reconciler {
     private final Set<GroupId> running = new HashSet<>();
     private final Set<Object> inFlight = new HashSet<>();
     private final Map<Object, String> said = new HashMap<>();
-    /** Streams that this node released from their former group, and that aren't settled in their own yet. */
+    /** Streams that this node has released from their former group and that aren't settled in their own group yet. */
     private final Set<StreamId> released = new HashSet<>();
 
     private boolean upToDate;
@@ -70,12 +71,12 @@ public final class Reconciler {
         thread.scheduleWithFixedDelay(this::run, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Any thread: a node came or went. */
+    /** Any thread. Called when a node has connected or disconnected. */
     public void wake() {
         thread.execute(this::run);
     }
 
-    /** Starts no further step. What runs goes on: the host closes it. */
+    /** Starts no further steps. Running groups continue until the host closes them. */
     public void stop() {
         thread.execute(() -> closed = true);
     }
@@ -97,7 +98,7 @@ public final class Reconciler {
         run();
     }
 
-    /** Behind the images that wait already: one run serves them all. */
+    /** Queues a run after the pending images, so that one run covers them all. */
     private void runSoon() {
         if (!isRunDue && !closed) {
             isRunDue = true;
@@ -152,7 +153,7 @@ public final class Reconciler {
         return led;
     }
 
-    /** The groups led here in which all members have begun, among those whose stream has just left another group. */
+    /** The groups led by this node whose stream has just left another group and whose members have all started. */
     private Set<GroupId> whole() {
         Set<GroupId> whole = new HashSet<>();
         for (StreamAssignment stream : meta.image().streams().unsettled()) {
@@ -170,7 +171,7 @@ public final class Reconciler {
             return false;
         }
         GroupStatus status = group.status();
-        // Who lacks more entries than there are has none, and perhaps not begun.
+        // A member that lags by more entries than exist has none, and may not have started.
         return status.members().stream().allMatch(member -> member.lag() <= status.commitIndex());
     }
 
@@ -182,7 +183,7 @@ public final class Reconciler {
         } else if (step instanceof Step.Destroy destroy) {
             begin(destroy.group(), () -> destroy(destroy));
         } else if (step instanceof Step.Report report) {
-            // A start that is under way would leave behind what it makes.
+            // Keyed by group, because a start in flight would otherwise leave its data behind.
             begin(report.group(), () -> report(report.stream()));
         } else if (step instanceof Step.Drop drop) {
             begin(drop.stream().id(), () -> drop(drop.stream()));
@@ -194,7 +195,7 @@ public final class Reconciler {
             say(unknown.group(), "its data is kept: the meta group knows neither the group nor its deletion");
         } else if (step instanceof Step.ReportDamaged damage) {
             begin(damage.stream().group(), () -> reportDamaged(damage.stream()));
-        } else if (step instanceof Step.SayDamaged damage) {
+        } else if (step instanceof Step.WarnDamaged damage) {
             say(damage.stream().group(), damageOf(damage.stream()) + " and isn't repaired: " + damage.reason());
         } else if (step instanceof Step.Leave leave) {
             begin(leave.stream().group(), () -> leave(leave.stream()));
@@ -208,8 +209,8 @@ public final class Reconciler {
                     new MetaCommand.ReportHalted(stream.id(), stream.replicas().revision());
             begin(new MembersOf(stream.group()), () -> onceProved(halt, stream, () -> submit(report)));
         } else if (step instanceof Step.ReportApplied report) {
-            begin(new GivenUpBy(report.stream()), () -> reportApplied(report));
-        } else if (step instanceof Step.SayLost lost) {
+            begin(new ReleasedBy(report.stream()), () -> reportApplied(report));
+        } else if (step instanceof Step.WarnLost lost) {
             say(lost.stream().id(), lossOf(lost.stream()));
         } else if (step instanceof Step.ChangeMembers change) {
             begin(new MembersOf(change.group()), () -> changeMembers(change));
@@ -218,7 +219,7 @@ public final class Reconciler {
             begin(
                     new PlaceOf(stream.id()),
                     () -> submit(new MetaCommand.PlaceStream(stream.id(), null, GroupPlan.REPLACE_LOST)));
-        } else if (step instanceof Step.HandOver handOver) {
+        } else if (step instanceof Step.TransferLeadership handOver) {
             begin(
                     new MembersOf(handOver.group()),
                     () -> meta.handOvers().begin(handOver.group(), handOver.successor()));
@@ -255,7 +256,10 @@ public final class Reconciler {
         }
     }
 
-    /** Has the former group let go of the stream, once: the entry is committed then, whoever leads that group next. */
+    /**
+     * Makes the former group release the stream. Once is enough: the entry is then committed, whichever node leads that
+     * group next.
+     */
     private void release(Step.Release release) {
         released.removeIf(id -> meta.image().stream(id)
                 .filter(stream -> stream.replicas().former() != null)
@@ -329,7 +333,7 @@ public final class Reconciler {
                 });
     }
 
-    /** What waits for the log ends with the leader: the next one's node finds the same step. */
+    /** The wait for the log is cancelled if the leader steps down; the next leader's node plans the same step. */
     private CompletableFuture<MetaReply> reportApplied(Step.ReportApplied report) {
         return streams.applied(report.number(), report.wantedRevision())
                 .thenComposeAsync(
@@ -347,7 +351,7 @@ public final class Reconciler {
         return host.leave(stream.group()).thenCompose(durable -> advance(stream, host.self()));
     }
 
-    /** A leader that was deposed doesn't know who the members are: only one that leads still may say so. */
+    /** Proves leadership with a read before reporting, because a deposed leader doesn't know the current members. */
     private CompletableFuture<?> onceProved(
             Step step, StreamAssignment stream, Supplier<CompletableFuture<MetaReply>> report) {
         Group<?, ?> group = host.find(stream.group())
@@ -371,7 +375,7 @@ public final class Reconciler {
                 stream.id(), peer, stream.replicas().revision()));
     }
 
-    /** A refusal is a failure: it is said, and tried again by the next tick. */
+    /** Treats a rejection as a failure, which is logged and retried on the next tick. */
     private CompletableFuture<MetaReply> submit(MetaCommand command) {
         return meta.submit(command).thenApply(reply -> {
             if (reply instanceof MetaReply.Refused refused) {
@@ -382,8 +386,8 @@ public final class Reconciler {
     }
 
     /**
-     * Only from an image that is as new as its leader's, and was so within the present term of the group: an older one would
-     * undo what has been done since.
+     * Changes members only from an image that has caught up with the meta leader's within the group's current term. An
+     * older image would undo later changes.
      */
     private CompletableFuture<Void> changeMembers(Step.ChangeMembers change) {
         long term = termOf(change.group());
@@ -426,16 +430,19 @@ public final class Reconciler {
         return names;
     }
 
-    /** What is done with a group's members, one thing at a time, whatever else goes on in that group here. */
+    /**
+     * The in-flight key for a group's membership changes, which run one at a time, independently of the group's other
+     * steps.
+     */
     private record MembersOf(GroupId group) {}
 
-    /** Where a stream is, whatever else goes on in its group here. */
+    /** The in-flight key for a stream's placement, independent of its group's other steps. */
     private record PlaceOf(StreamId stream) {}
 
-    /** The report of what a stream gave up, whatever else goes on in its group here. */
-    private record GivenUpBy(StreamId stream) {}
+    /** The in-flight key for the report of a stream's released subjects, independent of its group's other steps. */
+    private record ReleasedBy(StreamId stream) {}
 
-    /** Once per subject and text, so that the tick doesn't repeat it. */
+    /** Logs once per subject and text, so that the tick doesn't repeat the message. */
     private void say(Object subject, String text) {
         if (!text.equals(said.put(subject, text))) {
             LOG.warn("{}: {}", subject, text);

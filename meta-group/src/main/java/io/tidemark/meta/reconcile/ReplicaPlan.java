@@ -3,7 +3,7 @@ package io.tidemark.meta.reconcile;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done with this node's copy of a stream: a pure function.
+ * A pure function that decides the next step for this node's replica of a stream.
  *
- * <p>A copy that is lost or damaged never comes back under its peer id while the others may still count on it. So it is
- * reported, and dropped only when the image, known to be no older than the leader's, says that the others have taken the
- * peer out: from there only this node's own word leads on.
+ * <p>A lost or corrupt replica must never rejoin under its peer id while the others may still rely on it. So it is
+ * reported first. It is dropped only when an image that has caught up with the leader's shows that the others have
+ * removed the peer; from that phase, only this node's own report advances the recovery.
  */
 final class ReplicaPlan {
     private ReplicaPlan() {}
@@ -25,30 +25,31 @@ final class ReplicaPlan {
     static Optional<Step> step(PlanInput now, StreamAssignment stream) {
         GroupId group = stream.group();
         Replicas replicas = stream.replicas();
-        @Nullable Recovery phase = replicas.recovery().get(now.self());
+        @Nullable Phase phase = replicas.recovery().get(now.self());
         boolean damaged = now.damaged().contains(group);
-        boolean wanted = replicas.peers().contains(now.self()) || phase == Recovery.RETIRING;
+        boolean wanted = replicas.peers().contains(now.self()) || phase == Phase.RETIRING;
         if (now.running().contains(group)) {
-            boolean stays = wanted && !damaged && phase != Recovery.REMOVED && phase != Recovery.RETIRED;
+            boolean stays = wanted && !damaged && phase != Phase.REMOVED && phase != Phase.RETIRED;
             return stays ? Optional.empty() : Optional.of(new Step.Stop(group));
         }
         boolean held = now.onDisk().contains(group);
-        boolean founds = isInitialMember(now.self(), replicas) && (replicas.former() != null || !replicas.hasTakenIn());
-        if (phase == Recovery.RETIRED || phase == Recovery.RETIRING && (damaged || !held && !founds)) {
-            return phase == Recovery.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
+        boolean founds =
+                isInitialMember(now.self(), replicas) && (replicas.former() != null || !replicas.hasAddedMembers());
+        if (phase == Phase.RETIRED || phase == Phase.RETIRING && (damaged || !held && !founds)) {
+            return phase == Phase.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
         }
-        if (!wanted || !now.upToDate() && (!held || phase == Recovery.REMOVED)) {
+        if (!wanted || !now.upToDate() && (!held || phase == Phase.REMOVED)) {
             return Optional.empty();
         }
-        if (phase == Recovery.REMOVED) {
+        if (phase == Phase.REMOVED) {
             return Optional.of(new Step.Leave(stream));
         }
         boolean lacksContent = !held && founds && phase == null && !hasFormer(now, replicas);
-        if (damaged || lacksContent || !held && !founds && phase != Recovery.STAGING && phase != Recovery.JOINING) {
-            return phase == Recovery.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
+        if (damaged || lacksContent || !held && !founds && phase != Phase.STAGING && phase != Phase.JOINING) {
+            return phase == Phase.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
         }
         if (!held && replicas.hasLostMajority()) {
-            return Optional.empty(); // nobody could fill it
+            return Optional.empty(); // no quorum is left to catch it up
         }
         return initialMembers(now, stream, held).map(initialMembers -> new Step.Start(stream, initialMembers));
     }
@@ -56,25 +57,26 @@ final class ReplicaPlan {
     private static Step damaged(PeerId self, StreamAssignment stream) {
         return stream.replicas()
                 .refuseRepair(self, stream.replicas().revision())
-                .<Step>map(reason -> new Step.SayDamaged(stream, reason))
+                .<Step>map(reason -> new Step.WarnDamaged(stream, reason))
                 .orElseGet(() -> new Step.ReportDamaged(stream));
     }
 
-    /** Whether this node has the group that a founder takes the stream's content from. */
+    /** Whether this node has the former group from which an initial member seeds the stream. */
     private static boolean hasFormer(PlanInput now, Replicas replicas) {
         GroupId former = replicas.former();
         return former == null || now.onDisk().contains(former) && !now.damaged().contains(former);
     }
 
-    /** One that is to leave helps to form the group all the same: the others may be no majority without it. */
+    /** A peer that is leaving still helps to bootstrap the group, because the others may have no quorum without it. */
     private static boolean isInitialMember(PeerId self, Replicas replicas) {
-        Recovery phase = replicas.recovery().get(self);
-        return replicas.initialMembers().contains(self) && (phase == null || phase == Recovery.RETIRING);
+        Phase phase = replicas.recovery().get(self);
+        return replicas.initialMembers().contains(self) && (phase == null || phase == Phase.RETIRING);
     }
 
     /**
-     * Those who formed the group, for one of them, with the addresses of their nodes; none for a member that is staged.
-     * One whose node is gone has no address: what is on disk is recovered without it, but no group is formed around it.
+     * For an initial member, the group's initial members with their nodes' addresses; an empty list for a staged
+     * member. If one's node has left the cluster, it has no address: data on disk is then recovered without the list,
+     * but no new group is bootstrapped.
      */
     private static Optional<List<Peer>> initialMembers(PlanInput now, StreamAssignment stream, boolean held) {
         if (!isInitialMember(now.self(), stream.replicas())) {

@@ -9,69 +9,78 @@ import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import java.util.List;
 
-/** One thing to do so that this node, or a group that it leads, is closer to what it should be. */
+/** One action that brings this node, or a group that it leads, closer to the desired state. */
 sealed interface Step {
     /**
-     * Run this node's member of the stream's group.
+     * Start this node's member of the stream's group.
      *
-     * @param initialMembers all its members, or none where this one joins a running group
+     * @param initialMembers all the group's members, or empty if this one joins a running group
      */
     record Start(StreamAssignment stream, List<Peer> initialMembers) implements Step {}
 
-    /** This node isn't a member (any more): stop, and keep what is there. */
+    /** This node isn't a member (any more): stop the group and keep its data. */
     record Stop(GroupId group) implements Step {}
 
     /** The stream was deleted: destroy its data, then report. */
     record Destroy(StreamId stream, GroupId group) implements Step {}
 
-    /** The stream was deleted, and there is nothing of it here. */
+    /** The stream was deleted and this node holds none of its data: report that. */
     record Report(StreamId stream, GroupId group) implements Step {}
 
-    /** The stream was deleted, and its group, which this node leads, goes on with others: have it forget the stream. */
+    /**
+     * The stream was deleted, and its group, which this node leads, continues with other streams: drop the stream from
+     * the group.
+     */
     record Drop(Tombstone stream) implements Step {}
 
-    /** The stream has a group of its own now: have its former one, which this node leads, serve it no longer. */
+    /** The stream has its own group now: make the former group, which this node leads, stop serving it. */
     record Release(StreamAssignment stream, GroupId former) implements Step {}
 
-    /** The stream's own group, which this node leads, has all of it on all founders. */
+    /** Report that all initial members of the stream's own group, which this node leads, have the stream's data. */
     record ReportSettled(StreamId stream) implements Step {}
 
-    /** Nothing in the image explains this group's data: leave it alone, and say so. */
+    /** The image doesn't account for this group's data: keep it and log a warning. */
     record KeepUnknown(GroupId group) implements Step {}
 
-    /** This node's copy of the stream is lost or damaged: have it repaired. */
+    /** This node's replica of the stream is lost or corrupt: request its recovery. */
     record ReportDamaged(StreamAssignment stream) implements Step {}
 
-    /** The same, and it can't be repaired now. */
-    record SayDamaged(StreamAssignment stream, String reason) implements Step {}
+    /** The replica is lost or corrupt but can't be recovered now: log a warning. */
+    record WarnDamaged(StreamAssignment stream, String reason) implements Step {}
 
-    /** The others have taken this peer out of the stream's group: drop its copy, then say so. */
+    /** The others have removed this peer from the stream's group: drop its replica, then report. */
     record Leave(StreamAssignment stream) implements Step {}
 
-    /** The present step of the peer's repair is done. */
+    /** Report that the current phase of the peer's recovery is done. */
     record AdvanceRecovery(StreamAssignment stream, PeerId peer) implements Step {}
 
-    /** The stream's move was diverted, and the image shows who the members of its group are, which this node leads. */
+    /**
+     * Report that the stream's diverted move has halted: the image matches the members of its group, which this node
+     * leads.
+     */
     record ReportHalted(StreamAssignment stream) implements Step {}
 
-    /** This node leads a stream that gave up subjects: say so once its log has applied what was wanted then. */
+    /**
+     * This node leads a stream that released subjects: report once its log has applied the desired state of that
+     * revision.
+     */
     record ReportApplied(StreamId stream, int number, long wantedRevision) implements Step {}
 
-    /** Too many copies of the stream are lost: it stays down, and this is said. */
-    record SayLost(StreamAssignment stream) implements Step {}
+    /** Too many of the stream's replicas are lost: it stays down, and a warning is logged. */
+    record WarnLost(StreamAssignment stream) implements Step {}
 
     /** Change the members of a group that this node leads. */
     record ChangeMembers(GroupId group, List<Peer> expected, List<Peer> wanted) implements Step {}
 
-    /** A node that carried the stream was removed from the cluster, and another one can take its place. */
+    /** A node that hosted the stream was removed from the cluster, and another node can replace it. */
     record PlaceAgain(StreamAssignment stream) implements Step {}
 
-    /** This node leads a group that it is to leave: another member is to lead it. */
-    record HandOver(GroupId group, PeerId successor) implements Step {}
+    /** This node leads a group that it must leave: transfer the leadership. */
+    record TransferLeadership(GroupId group, PeerId successor) implements Step {}
 
-    /** The image says otherwise than the meta group's configuration whether the node votes. */
+    /** The image and the meta group's Raft configuration disagree on whether the node votes: update the image. */
     record RecordKind(NodeEntry node) implements Step {}
 
-    /** Every node knows this level. */
+    /** Raise the feature level to one that every node supports. */
     record RaiseFeatureLevel(int level) implements Step {}
 }

@@ -9,33 +9,33 @@ import io.tidemark.raft.Peer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What the reconciler needs to know of streams' groups; whoever builds the node implements it. The meta thread calls. */
+/** The reconciler's interface to the stream groups, implemented by the node's wiring. Called on the meta thread. */
 public interface StreamHosting {
     /**
-     * How to run this node's member of the stream's group, and with it of all others in that group.
+     * The spec for this node's member of the stream's group, which also hosts all other streams in that group.
      *
      * @param initialMembers the group's members with their addresses; empty for a member that joins a running group
      */
     GroupSpec<? extends Command, ?, ?> specFor(StreamAssignment stream, List<Peer> initialMembers);
 
-    /** The member runs. */
+    /** Called when the member has started. */
     void started(StreamAssignment stream, Group<?, ?> group);
 
     /**
-     * Completes once the stream's leader, which is here, has applied to its log what is wanted at that revision; fails where
-     * it isn't here (any more).
+     * Completes once the stream's local leader has applied the desired state of that revision to its log; fails if this
+     * node isn't the leader (any more).
      */
     CompletableFuture<?> applied(int stream, long wantedRevision);
 
     /**
-     * Has the stream's former group, which this node leads and which goes on with others, forget it. Completes once that is
-     * committed.
+     * Drops the stream from its former group, which this node leads and which continues with other streams. Completes
+     * on commit.
      */
     CompletableFuture<?> drop(GroupId group, int stream);
 
-    /** Has the stream's former group, which this node leads, serve it no longer. Completes once that is committed. */
+    /** Makes the stream's former group, which this node leads, stop serving the stream. Completes on commit. */
     CompletableFuture<?> release(GroupId former, int stream);
 
-    /** The member is about to stop, or to be destroyed. */
+    /** Called before the member is stopped or destroyed. */
     void stopped(GroupId group);
 }

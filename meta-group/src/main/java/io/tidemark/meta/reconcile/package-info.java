@@ -1,9 +1,12 @@
 /**
- * Makes this node host what it should: {@link io.tidemark.meta.reconcile.GroupPlan} is the pure difference between the image
- * and what is here (with {@link io.tidemark.meta.reconcile.ReplicaPlan} for one copy, and {@link
- * io.tidemark.meta.reconcile.StreamMembers} for the group that this node leads), {@link
- * io.tidemark.meta.reconcile.Reconciler} the loop that acts on it. Nothing else starts or stops a group. Data goes only by a
- * tombstone for exactly that stream, or where it is damaged and the others have committed that they do without it.
+ * Reconciles the groups on this node with the desired state. {@link io.tidemark.meta.reconcile.GroupPlan} is a pure
+ * function that computes the difference between the image and the local state, using {@link
+ * io.tidemark.meta.reconcile.ReplicaPlan} for one replica and {@link io.tidemark.meta.reconcile.StreamMembers} for a
+ * group that this node leads. {@link io.tidemark.meta.reconcile.Reconciler} is the loop that executes the plan. Nothing
+ * else starts or stops a group.
+ *
+ * <p>Data is deleted only for a tombstone of exactly that stream, or if it is corrupt and the other members have
+ * committed its removal from the group.
  */
 @NullMarked
 package io.tidemark.meta.reconcile;

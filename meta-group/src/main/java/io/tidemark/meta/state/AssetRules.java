@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The rules between the streams of an account and between the consumers of a stream. An empty answer means allowed. */
+/**
+ * The validation rules that involve several streams of an account or several consumers of a stream. An empty result
+ * means allowed.
+ */
 final class AssetRules {
     private AssetRules() {}
 
-    /** @param maxStreams unlimited where it isn't positive */
+    /** @param maxStreams unlimited if not positive */
     static Optional<Rejected> refuseNewStream(
             MetaImage image, TakenSubjects taken, String account, StreamConfig config, int maxStreams) {
         if (maxStreams > 0 && image.streams(account).size() >= maxStreams) {
@@ -28,14 +31,17 @@ final class AssetRules {
         return refuseSubjects(taken, account, config);
     }
 
-    /** No two streams of an account take the same subject. */
+    /** No two streams of an account may capture the same subject. */
     private static Optional<Rejected> refuseSubjects(TakenSubjects taken, String account, StreamConfig config) {
         return taken.isTaken(account, config.name(), config.subjects())
                 ? Optional.of(Rejected.of(JetStreamApiError.STREAM_SUBJECT_OVERLAP))
                 : Optional.empty();
     }
 
-    /** @param maxConsumers the account's for each stream, unlimited where it isn't positive; the stream may have less */
+    /**
+     * @param maxConsumers the account's limit per stream, unlimited if not positive; the stream's own limit may be
+     *     lower
+     */
     static Optional<Rejected> refuseNewConsumer(StreamAssignment stream, ConsumerConfig config, int maxConsumers) {
         int max = smaller(stream.config().limits().maxConsumers(), maxConsumers);
         if (!config.isForCopy() && max > 0 && stream.consumers().size() >= max && countLasting(stream) >= max) {
@@ -50,15 +56,17 @@ final class AssetRules {
                 .count();
     }
 
-    /** No two consumers of a work queue take the same message. */
+    /** No two consumers of a work queue may receive the same message. */
     static Optional<Rejected> refuseSharing(StreamAssignment stream, ConsumerConfig config) {
         boolean mattersWhoElse = stream.config().retention() == Retention.WORK_QUEUE;
         return ConsumerConfigRules.checkWorkQueue(
                 stream.config(), config, mattersWhoElse ? consumers(stream) : List.of());
     }
 
-    /** A stream that is to get dead letters must be there when it is named, in place of another one or of none. Backups are
-     * restored in any order: their letters wait for it. */
+    /**
+     * A dead-letter stream must exist when it is first named or changed. A stream that is being restored is exempt,
+     * because backups are restored in any order; its dead letters wait for the target.
+     */
     static Optional<Rejected> refuseDeadLetters(
             MetaImage image, StreamAssignment stream, @Nullable ConsumerConfig before, ConsumerConfig config) {
         ConsumerExtension extension = config.extension();
@@ -70,7 +78,7 @@ final class AssetRules {
                 image.stream(stream.account(), extension.deadLetters()).map(StreamAssignment::config));
     }
 
-    /** The stream's own rules, then its consumers', then the account's. */
+    /** Checks the stream's own rules, then its consumers', then the account's. */
     static Optional<Rejected> refuseUpdate(TakenSubjects taken, StreamAssignment stream, StreamConfig config) {
         return StreamConfigRules.checkUpdate(stream.config(), config)
                 .or(() -> StreamConfigRules.checkConsumers(config, consumers(stream)))

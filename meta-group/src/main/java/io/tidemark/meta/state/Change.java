@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** One accepted command's change: the rows it writes and the image it leaves, side by side. */
+/** The change made by one accepted command: writes the rows and builds the new image in step. */
 final class Change {
     private final WriteBatch batch;
     private final ClusterRow before;
@@ -52,7 +52,7 @@ final class Change {
         return new TreeMap<>(Comparator.comparing(StreamId::value));
     }
 
-    /** The revision that this change makes. */
+    /** The revision that this change creates. */
     long revision() {
         return before.revision() + 1;
     }
@@ -75,7 +75,7 @@ final class Change {
         batch.put(MetaTables.META, MetaTables.node(node.name()), RowCodec.encode(node));
     }
 
-    /** Takes the peer out for ever: no tombstone waits for it any more. */
+    /** Removes the peer permanently; no tombstone waits for it any more. */
     void removePeer(PeerId peer) {
         batch.put(MetaTables.META, MetaTables.removedPeer(peer), Bytes.EMPTY);
         NodeEntry node = nodes.get(peer.node());
@@ -90,7 +90,7 @@ final class Change {
         }
     }
 
-    /** What the peer carried is lost: the others are to do without it. */
+    /** Marks the peer's replicas as lost, so that their groups remove it. */
     void loseCopies(PeerId peer) {
         for (StreamAssignment stream : List.copyOf(streams.values())) {
             if (stream.peers().contains(peer)) {
@@ -99,7 +99,9 @@ final class Change {
         }
     }
 
-    /** The node has lost its storage: what it was never comes back, and holds nothing that could be destroyed. */
+    /**
+     * Replaces a node's lost store. The old incarnation never returns, and holds no data that needs to be destroyed.
+     */
     void replacePeer(PeerId old, PeerId successor) {
         removePeer(old);
         for (StreamAssignment stream : List.copyOf(streams.values())) {
@@ -109,23 +111,23 @@ final class Change {
         }
     }
 
-    /** Changes who carries the stream's group, and with it all streams that are in that group. */
+    /** Changes the replicas of the stream's group, and thereby of all streams in that group. */
     void putReplicas(StreamAssignment stream, Replicas replicas) {
         streams.in(stream.group()).forEach(other -> putStream(other.with(replicas)));
     }
 
-    /** Writes the stream's own row; its consumers have theirs. */
+    /** Writes the stream's own row; its consumers have separate rows. */
     void putStream(StreamAssignment stream) {
         streams = streams.with(stream);
         batch.put(MetaTables.META, MetaTables.stream(stream.number()), RowCodec.encode(stream));
     }
 
-    /** Whether other streams live in the group, too. */
+    /** Whether the group holds more than one stream. */
     boolean isShared(GroupId group) {
         return streams.in(group).size() > 1;
     }
 
-    /** Leaves tombstones in the stream's place, for the peers that may still hold data. */
+    /** Replaces the stream with tombstones for the peers that may still hold its data. */
     void removeStream(StreamAssignment stream) {
         streams = streams.without(stream);
         batch.delete(MetaTables.META, MetaTables.stream(stream.number()));
@@ -138,7 +140,10 @@ final class Change {
         }
     }
 
-    /** The stream's own group has all of it: what its former one holds can go. That one takes nothing for it any more. */
+    /**
+     * The stream's own group has all its data, so the former group's copy can be deleted. The former group accepts no
+     * more messages for it.
+     */
     void settle(StreamAssignment stream) {
         GroupId former = Objects.requireNonNull(stream.replicas().former());
         bury(stream, Tombstone.idIn(former, stream.id()), former, new Holding("", "", List.of()));
@@ -154,12 +159,14 @@ final class Change {
         Collection<PeerId> holders = isKnown ? replicas.holders() : mayHold(replicas);
         List<PeerId> remaining =
                 holders.stream().filter(peer -> !wasRemoved(peer)).toList();
-        // While members change, any one of them may be a majority.
+        // During a membership change, any single member may be a majority.
         int members = replicas.isMoving() ? 1 : holders.size();
         put(new Tombstone(id, stream.number(), group, held, remaining, members));
     }
 
-    /** The peers that may hold data of the stream's former group, where that has no streams left to name them. */
+    /**
+     * The peers that may hold data of the stream's former group, if that group has no streams left that name its peers.
+     */
     private Collection<PeerId> mayHold(Replicas own) {
         Set<PeerId> holders = new TreeSet<>(own.holders());
         for (PeerId initialMember : own.initialMembers()) {
@@ -186,7 +193,7 @@ final class Change {
         put(tombstone.without(peer));
     }
 
-    /** No peer holds anything of the stream any more. */
+    /** Removes the tombstone, because no peer holds data of the stream any more. */
     void dropped(Tombstone tombstone) {
         tombstones.remove(tombstone.id());
         batch.delete(MetaTables.META, MetaTables.tombstone(tombstone.id()));
@@ -196,7 +203,7 @@ final class Change {
         return MetaTables.wasRemoved(batch, peer);
     }
 
-    /** Writes what is left to write, and returns the new picture. */
+    /** Writes the remaining rows and returns the new image. */
     MetaImage commit() {
         ClusterRow row = new ClusterRow(revision(), clusterId, featureLevel, lastStreamNumber);
         batch.put(MetaTables.META, MetaTables.CLUSTER, RowCodec.encode(row));

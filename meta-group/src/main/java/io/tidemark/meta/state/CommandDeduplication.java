@@ -1,8 +1,8 @@
 package io.tidemark.meta.state;
 
-import io.tidemark.meta.command.MetaCommand.Once;
+import io.tidemark.meta.command.DeduplicationRow;
+import io.tidemark.meta.command.MetaCommand.Deduplicated;
 import io.tidemark.meta.command.MetaReply;
-import io.tidemark.meta.command.OnceRow;
 import io.tidemark.meta.command.RowCodec;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Cursor;
@@ -14,45 +14,55 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which of the last revisions were made by commands that are done once, and what those were answered.
+ * Deduplicates {@code Once} commands by remembering which of the recent revisions they created, and their replies.
  *
- * <p>A copy of a command may come at any time: from a node that was paused, through a leader that came and went. Time bounds
- * nothing here, revisions do: a copy's change can only be among those after the revision that it had seen. Where all of them
- * are still remembered, it is certain whether it was done; where not, it isn't done.
+ * <p>A duplicate can arrive at any time, for example from a paused node or through a short-lived leader. So the window
+ * is bounded by revisions, not by time: the original's change can only be among the revisions after the one that the
+ * command had seen. If all of those are still remembered, it is certain whether the command was applied; if not, the
+ * command is rejected.
  */
 final class CommandDeduplication {
-    /** Far more than the meta group changes while a command is on its way. */
+    /** Far more revisions than the meta group creates while a command is in flight. */
     static final int REMEMBERED_REVISIONS = 16_384;
 
-    /** The revision up to which only the rows know who made it. */
+    /** The revision at which the store was opened. Up to it, only the rows record which command created a revision. */
     private final long opened;
 
-    /** The later revisions by their command's id, oldest first: else each of many commands at once would read all the others' rows. */
+    /**
+     * The later revisions by command id, oldest first. Without this index, each of many concurrent commands would read
+     * the rows of all the others.
+     */
     private final Map<String, Long> made = new LinkedHashMap<>();
 
     CommandDeduplication(long opened) {
         this.opened = opened;
     }
 
-    /** Like {@link #answer}. An entry that was applied may have been dropped, so the rows have the last word. */
-    Optional<MetaReply> find(Reads reads, Once command, long revision) {
+    /**
+     * Like {@link #answer}, but uses the index. An applied entry may have been discarded, so the rows are
+     * authoritative.
+     */
+    Optional<MetaReply> find(Reads reads, Deduplicated command, long revision) {
         return answer(reads, command, made.containsKey(command.id()) ? revision : Math.min(revision, opened));
     }
 
-    /** False where it may have been done without being remembered, or where it saw another cluster's revisions. */
-    static boolean canTell(Once command, long revision) {
+    /**
+     * False if the command may have been applied outside the remembered window, or if it saw another cluster's
+     * revisions.
+     */
+    static boolean canTell(Deduplicated command, long revision) {
         return command.seenRevision() <= revision && command.seenRevision() >= revision - REMEMBERED_REVISIONS;
     }
 
-    /** What the copy was answered that changed something; empty where none did. */
-    static Optional<MetaReply> answer(Reads reads, Once command, long revision) {
+    /** The reply to the earlier duplicate that changed something; empty if there was none. */
+    static Optional<MetaReply> answer(Reads reads, Deduplicated command, long revision) {
         if (revision <= command.seenRevision()) {
             return Optional.empty();
         }
         Bytes from = MetaTables.once(command.seenRevision() + 1);
         try (Cursor rows = reads.scan(MetaTables.META, from, MetaTables.once(revision + 1))) {
             while (rows.next()) {
-                OnceRow row = RowCodec.decodeOnce(rows.value());
+                DeduplicationRow row = RowCodec.decodeOnce(rows.value());
                 if (row.id().equals(command.id())) {
                     return Optional.of(row.reply());
                 }
@@ -61,16 +71,17 @@ final class CommandDeduplication {
         return Optional.empty();
     }
 
-    void remember(WriteBatch batch, Once command, long revision, MetaReply reply) {
+    void remember(WriteBatch batch, Deduplicated command, long revision, MetaReply reply) {
         made.put(command.id(), revision);
         Iterator<Long> oldest = made.values().iterator();
         while (oldest.next() < revision - REMEMBERED_REVISIONS) {
             oldest.remove();
         }
-        batch.put(MetaTables.META, MetaTables.once(revision), RowCodec.encode(new OnceRow(command.id(), reply)));
+        batch.put(
+                MetaTables.META, MetaTables.once(revision), RowCodec.encode(new DeduplicationRow(command.id(), reply)));
     }
 
-    /** With every revision that is made, one is forgotten. */
+    /** Drops the oldest remembered revision each time a new one is created. */
     static void forget(WriteBatch batch, long revision) {
         if (revision > REMEMBERED_REVISIONS) {
             batch.delete(MetaTables.META, MetaTables.once(revision - REMEMBERED_REVISIONS));

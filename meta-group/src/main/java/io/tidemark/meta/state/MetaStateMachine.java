@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What should exist, replicated. A refused command changes nothing; one that finds everything as it wants it changes nothing
- * either and answers the revision as it is.
+ * The replicated state machine that holds the cluster's desired state. A rejected command changes nothing. A command
+ * whose result is already in place also changes nothing, and replies with the current revision.
  */
 public final class MetaStateMachine implements ReplicatedStateMachine<MetaCommand, MetaReply, MetaEffect> {
     /** A cache of the rows. */
@@ -58,12 +58,12 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         taken.follow(image.streams());
     }
 
-    /** Any thread: what the rows held when they were opened last. Later images come as effects. */
+    /** The image as of the last time the store was opened. Later images arrive as effects. Any thread. */
     public MetaImage opened() {
         return opened;
     }
 
-    /** Each node makes what the newest image shows. */
+    /** Every node acts on the newest image. */
     @Override
     public boolean isAwaitedOnFollowers() {
         return true;
@@ -72,7 +72,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
     @Override
     public Outcome<MetaReply, MetaEffect> apply(Position position, MetaCommand command, WriteBatch batch) {
         return switch (command.kind()) {
-            case FOUND -> found((MetaCommand.Found) command, batch);
+            case FOUND -> found((MetaCommand.BootstrapCluster) command, batch);
             case PUT_NODE -> putNode(((MetaCommand.PutNode) command).node(), batch);
             case REMOVE_NODE -> removeNode((MetaCommand.RemoveNode) command, batch);
             case CREATE_STREAM -> createStream(position, (MetaCommand.CreateStream) command, batch);
@@ -85,16 +85,16 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             case DELETE_CONSUMER -> deleteConsumer((MetaCommand.DeleteConsumer) command, batch);
             case REPORT_DESTROYED -> reportDestroyed((MetaCommand.ReportDestroyed) command, batch);
             case REPORT_DAMAGED -> reportDamaged((MetaCommand.ReportDamaged) command, batch);
-            case ADVANCE_HEALING -> advanceRecovery((MetaCommand.AdvanceRecovery) command, batch);
+            case ADVANCE_RECOVERY -> advanceRecovery((MetaCommand.AdvanceRecovery) command, batch);
             case REPORT_APPLIED -> reportApplied((MetaCommand.ReportApplied) command, batch);
             case REPORT_DROPPED -> reportDropped((MetaCommand.ReportDropped) command, batch);
             case REPORT_SETTLED -> reportSettled((MetaCommand.ReportSettled) command, batch);
-            case ONCE -> once(position, (MetaCommand.Once) command, batch);
+            case ONCE -> once(position, (MetaCommand.Deduplicated) command, batch);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel((MetaCommand.RaiseFeatureLevel) command, batch);
         };
     }
 
-    private Outcome<MetaReply, MetaEffect> once(Position position, MetaCommand.Once command, WriteBatch batch) {
+    private Outcome<MetaReply, MetaEffect> once(Position position, MetaCommand.Deduplicated command, WriteBatch batch) {
         if (!CommandDeduplication.canTell(command, image.revision())) {
             return refused(JetStreamApiError.SYSTEM_UNAVAILABLE);
         }
@@ -109,7 +109,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         return outcome;
     }
 
-    private Outcome<MetaReply, MetaEffect> found(MetaCommand.Found command, WriteBatch batch) {
+    private Outcome<MetaReply, MetaEffect> found(MetaCommand.BootstrapCluster command, WriteBatch batch) {
         if (!image.clusterId().isEmpty()) {
             return refused(JetStreamApiError.BAD_REQUEST);
         }
@@ -181,7 +181,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         return created(change, stream, "");
     }
 
-    /** One of the streams whose group the new one joins: that group goes with its last stream. */
+    /** One of the streams in the group that the new stream joins; a group disappears with its last stream. */
     private Optional<StreamAssignment> neighbour(MetaCommand.CreateStream command) {
         GroupId joins = command.joins();
         return joins == null
@@ -189,7 +189,10 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
                 : image.streams().in(joins).stream().findFirst().filter(stream -> stream.mayBeJoined(command.config()));
     }
 
-    /** The same nodes as they are now: one may have lost its disk since it was chosen. Those that are gone are left out. */
+    /**
+     * The current peer ids of the chosen nodes, because a node may have lost its disk since it was chosen. Removed
+     * nodes are omitted.
+     */
     private List<PeerId> present(List<PeerId> chosen) {
         return chosen.stream()
                 .map(peer -> image.nodes().get(peer.node()))
@@ -253,12 +256,11 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return updated(change, stream, "");
         }
         if (stream.replicas().former() != null
-                || stream.replicas().recovery().values().stream()
-                        .anyMatch(phase -> phase != Replicas.Recovery.RETIRED)) {
+                || stream.replicas().recovery().values().stream().anyMatch(phase -> phase != Replicas.Phase.RETIRED)) {
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
                     "a copy of the stream is being repaired or moved: try again"));
         }
-        StreamAssignment own = stream.with(stream.replicas().apart(stream.group(), change.revision()));
+        StreamAssignment own = stream.with(stream.replicas().splitFrom(stream.group(), change.revision()));
         change.putStream(placed.in(apart, Moves.begun(own, command, position.timeNanos(), change.revision())));
         return updated(change, stream, "");
     }
@@ -356,8 +358,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         if (reason.isPresent()) {
             return refused(reason.get());
         }
-        // A create that finds the same consumer raises the revision too: a removal for inactivity that is under way
-        // then meets another revision than the one it was decided at.
+        // A create that finds an identical consumer also raises its revision, so that a removal for inactivity that is
+        // in flight fails its revision check.
         Change change = new Change(image, batch);
         change.putConsumer(
                 stream, new DesiredConsumer(present.id(), config, present.createdAtNanos(), change.revision()));
@@ -401,7 +403,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
 
     private Outcome<MetaReply, MetaEffect> reportDropped(MetaCommand.ReportDropped command, WriteBatch batch) {
         Tombstone tombstone = image.tombstones().get(command.id());
-        // A group that has lost its last stream meanwhile is destroyed: all its members still have to say so.
+        // A group that has lost its last stream in the meantime is destroyed instead, and all its members must still
+        // report that.
         if (tombstone == null || !image.streams().isInUse(tombstone.group())) {
             return unchanged();
         }
@@ -431,14 +434,13 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(reason.get()));
         }
         Change change = new Change(image, batch);
-        change.putReplicas(stream.get(), replicas.with(command.peer(), Replicas.Recovery.REMOVING, change.revision()));
+        change.putReplicas(stream.get(), replicas.with(command.peer(), Replicas.Phase.REMOVING, change.revision()));
         return done(change);
     }
 
     private Outcome<MetaReply, MetaEffect> advanceRecovery(MetaCommand.AdvanceRecovery command, WriteBatch batch) {
         Optional<StreamAssignment> stream = find(command.id());
-        Replicas.Recovery phase = stream.map(
-                        known -> known.replicas().recovery().get(command.peer()))
+        Replicas.Phase phase = stream.map(known -> known.replicas().recovery().get(command.peer()))
                 .orElse(null);
         if (stream.isEmpty() || phase == null || stream.get().replicas().revision() != command.replicasRevision()) {
             return unchanged();
@@ -488,7 +490,7 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         return changed(change, new MetaReply.Put(change.revision(), stream.number(), consumerId, false));
     }
 
-    /** As asked for already. */
+    /** The reply if the requested state is already in place. */
     private Outcome<MetaReply, MetaEffect> present(StreamAssignment stream, String consumerId) {
         return Outcome.of(new MetaReply.Put(image.revision(), stream.number(), consumerId, false));
     }

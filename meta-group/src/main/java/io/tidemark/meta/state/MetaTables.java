@@ -23,14 +23,14 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Where the meta group's facts live: one table, a letter in front of each kind of row.
+ * The key layout of the meta group's state: one table, with a prefix letter for each kind of row.
  *
  * <pre>
  *   key                                    value
  *   c                                      ClusterRow
  *   n  node name                           NodeEntry
- *   o  revision (8)                        OnceRow       whose change it was
- *   r  peer id                             -             removed for good
+ *   o  revision (8)                        DeduplicationRow       the command that created it
+ *   r  peer id                             -             removed permanently
  *   s  stream number (4)                   StreamRow
  *   t  stream id                           Tombstone
  *   u  stream number (4), consumer name    ConsumerRow
@@ -82,7 +82,7 @@ public final class MetaTables {
         return row == null ? ClusterRow.EMPTY : RowCodec.decodeCluster(row);
     }
 
-    /** The picture that the rows make. */
+    /** Builds the image from the rows. */
     public static MetaImage image(Reads reads) {
         ClusterRow cluster = cluster(reads);
         TreeMap<String, NodeEntry> nodes = new TreeMap<>();
@@ -118,23 +118,23 @@ public final class MetaTables {
                 Collections.unmodifiableMap(tombstones));
     }
 
-    /** The revision that the rows stand at. */
+    /** The revision of the rows. */
     public static long revision(Reads reads) {
         return cluster(reads).revision();
     }
 
-    /** True where the peer was taken out of the cluster for ever. */
+    /** True if the peer was permanently removed from the cluster. */
     public static boolean wasRemoved(Reads reads, PeerId peer) {
         return reads.get(META, removedPeer(peer)) != null;
     }
 
-    /** True where a stream was ever created. */
+    /** True if a stream was ever created. */
     public static boolean everHeldStream(Reads reads) {
         return cluster(reads).lastStreamNumber() > 0;
     }
 
-    /** Whether a copy of the command has changed something already. */
-    public static boolean wasDone(Reads reads, MetaCommand.Once command) {
+    /** Whether a duplicate of the command has already changed something. */
+    public static boolean wasDone(Reads reads, MetaCommand.Deduplicated command) {
         long revision = revision(reads);
         return CommandDeduplication.canTell(command, revision)
                 && CommandDeduplication.answer(reads, command, revision).isPresent();

@@ -5,7 +5,7 @@ import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.config.StreamPlacement;
 import java.util.Comparator;
@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** What becomes of a stream's replicas when a move begins, is diverted and goes on. Pure functions, called in apply. */
+/** Computes a stream's replicas when a move starts, is diverted or resumes. Pure functions, called in apply. */
 final class Moves {
     private Moves() {}
 
-    /** The stream's replicas on their way to the command's peers, in the group that they form now. */
+    /** The stream's replicas at the start of a move to the command's peers, within their current group. */
     static Replicas begun(StreamAssignment stream, MetaCommand.PlaceStream command, long timeNanos, long revision) {
         Replicas replicas = stream.replicas();
         Move present = replicas.move();
         if (present != null) {
             return replicas.during(present.diverted(command.peers()), revision);
         }
-        Move.Cause cause = command.wish().cause();
+        Move.Cause cause = command.target().cause();
         Move move = cause == Move.Cause.WHOLE_GROUP
                 ? null
                 : new Move(cause, timeNanos, stream.peers(), stream.config().placement(), List.of());
@@ -32,8 +32,8 @@ final class Moves {
     }
 
     /**
-     * Whether the peers of the stream's group have to stay: they have yet to copy another stream out of it. The replacement of a
-     * lost peer doesn't wait for that.
+     * Whether the peers of the stream's group must stay because they have yet to copy another stream out of it.
+     * Replacing a lost peer doesn't wait for that.
      */
     static boolean isAwaited(MetaImage image, StreamAssignment stream) {
         return stream.peers().stream().allMatch(image::isMember)
@@ -42,16 +42,19 @@ final class Moves {
                                 other -> stream.group().equals(other.replicas().former()));
     }
 
-    /** The replicas once a peer is lost. An evacuation that can't go on without its target turns back: nobody can cancel it. */
+    /**
+     * The replicas after a peer is lost. An evacuation that can't continue without its target turns back, because it
+     * can't be cancelled.
+     */
     static Replicas without(Replicas replicas, PeerId lost, long revision) {
-        Replicas next = replicas.with(lost, Recovery.REMOVING, revision);
-        if (replicas.move() != null || replicas.recovery().get(lost) != Recovery.JOINING || !next.hasLostMajority()) {
+        Replicas next = replicas.with(lost, Phase.REMOVING, revision);
+        if (replicas.move() != null || replicas.recovery().get(lost) != Phase.JOINING || !next.hasLostMajority()) {
             return next;
         }
         List<PeerId> origin = replicas.holders().stream()
                 .filter(peer -> {
-                    Recovery phase = replicas.recovery().get(peer);
-                    return phase != Recovery.JOINING && phase != Recovery.RETIRED;
+                    Phase phase = replicas.recovery().get(peer);
+                    return phase != Phase.JOINING && phase != Phase.RETIRED;
                 })
                 .toList();
         return origin.size() != replicas.peers().size()
@@ -60,25 +63,25 @@ final class Moves {
     }
 
     /**
-     * The replicas of a diverted move that has halted, on their way to its new destination. Their phases are exact now: a
-     * joining peer is no member of the group, and a retiring one is.
+     * The replicas of a diverted move that has halted, now heading for its new destination. The phases are exact at
+     * this point: a joining peer isn't a member of the group, and a retiring peer is.
      */
     static Replicas resumed(MetaImage image, Replicas halted, long revision) {
         List<PeerId> peers = destination(image, halted);
         Replicas next = halted.moved(peers, revision);
         for (PeerId peer : next.holders()) {
-            if (!peers.contains(peer) && halted.recovery().get(peer) == Recovery.JOINING) {
-                next = next.with(peer, Recovery.RETIRED, revision);
+            if (!peers.contains(peer) && halted.recovery().get(peer) == Phase.JOINING) {
+                next = next.with(peer, Phase.RETIRED, revision);
             } else if (peers.contains(peer) && !image.isMember(peer)) {
-                next = next.with(peer, Recovery.REMOVING, revision);
+                next = next.with(peer, Phase.REMOVING, revision);
             }
         }
         return next.during(Objects.requireNonNull(halted.move()).diverted(List.of()), revision);
     }
 
     /**
-     * Where a wanted store has left the cluster meanwhile, a peer that the move was heading for stays in its place. Where there
-     * is none, the lost one is named: it is replaced as any lost peer is.
+     * If a desired store has left the cluster in the meantime, a peer from the move's previous target takes its place.
+     * If there is none, the lost store stays listed and is replaced like any lost peer.
      */
     private static List<PeerId> destination(MetaImage image, Replicas halted) {
         List<PeerId> wanted = halted.destination();

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which subjects each account's streams take: who wants one finds out without asking all streams. Follows the image. */
+/**
+ * An index of the subjects that each account's streams capture, so that overlap checks needn't scan all streams. Kept
+ * in step with the image.
+ */
 final class TakenSubjects {
-    /** By account: the numbers of the streams. */
+    /** By account: the stream numbers, indexed by subject. */
     private final Map<String, FilterTree<Integer>> byAccount = new HashMap<>();
 
     private Streams known = Streams.NONE;
@@ -33,7 +36,7 @@ final class TakenSubjects {
         known = streams;
     }
 
-    /** Whether another stream than the one of this name takes some of what these subjects cover. */
+    /** Whether a stream other than the named one captures a subject that overlaps these. */
     boolean isTaken(String account, String name, List<String> subjects) {
         FilterTree<Integer> taken = byAccount.get(account);
         return taken != null

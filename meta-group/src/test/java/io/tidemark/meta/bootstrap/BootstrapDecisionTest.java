@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 
 class BootstrapDecisionTest {
     @Test
-    void aNodeWithoutAClusterBlockFoundsAlone() {
+    void aNodeWithoutAClusterBlockBootstrapsAlone() {
         Decision decision = BootstrapDecision.decide(
-                empty("a", ""), new BootstrapDecision.Surroundings(false, 0, 0, "", Set.of(), List.of()));
+                empty("a", ""), new BootstrapDecision.KnownNodes(false, 0, 0, "", Set.of(), List.of()));
 
-        assertThat(decision).isEqualTo(new Decision.Found());
+        assertThat(decision).isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
-    void anEmptyNodeWithoutRoutesFounds() {
-        assertThat(BootstrapDecision.decide(empty("a", ""), routes(0, 0))).isEqualTo(new Decision.Found());
+    void anEmptyNodeWithoutRoutesBootstraps() {
+        assertThat(BootstrapDecision.decide(empty("a", ""), routes(0, 0))).isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
-    void anEmptyNodeWithRoutesNeverFoundsAlone() {
+    void anEmptyNodeWithRoutesNeverBootstrapsAlone() {
         assertThat(BootstrapDecision.decide(empty("a", ""), routes(3, 2))).isInstanceOf(Decision.Wait.class);
         assertThat(BootstrapDecision.decide(empty("a", ""), routes(1, 0))).isInstanceOf(Decision.Wait.class);
     }
@@ -36,7 +36,7 @@ class BootstrapDecisionTest {
     void aNameThatResolvesOnlyToTheNodeItselfIsNoOtherNode() {
         assertThat(BootstrapDecision.decide(empty("a", "a"), routes(1, 0))).isInstanceOf(Decision.Wait.class);
         assertThat(BootstrapDecision.decide(empty("a", "a"), routes(1, 0, waiting("b", "a"))))
-                .isEqualTo(new Decision.Found());
+                .isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
@@ -46,11 +46,11 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void theSmallestFoundsWhenAllHaveGrantedIt() {
+    void theSmallestNameBootstrapsOnceItHasAllGrants() {
         assertThat(BootstrapDecision.decide(empty("a", "a"), routes(3, 2, waiting("b", "a"), waiting("c", ""))))
                 .isEqualTo(new Decision.Wait("for the word of c"));
         assertThat(BootstrapDecision.decide(empty("a", "a"), routes(3, 2, waiting("b", "a"), waiting("c", "a"))))
-                .isEqualTo(new Decision.Found());
+                .isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
@@ -60,7 +60,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void aNodeWithoutAStoreIsThereAndHasNoSay() {
+    void aNodeWithoutAStoreCountsAsPresentButNeedNotGrant() {
         Announcement storeless = new Announcement(
                 Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", FeatureLevels.BUILD.upTo(1), false);
 
@@ -69,21 +69,21 @@ class BootstrapDecisionTest {
         assertThat(BootstrapDecision.decide(empty("b", ""), routes(3, 2, storeless, waiting("c", ""))))
                 .isEqualTo(new Decision.Grant("b"));
         assertThat(BootstrapDecision.decide(empty("b", "b"), routes(3, 2, storeless, waiting("c", "b"))))
-                .isEqualTo(new Decision.Found());
+                .isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
-    void whoSeesOnlyNodesWithoutAStoreWaitsForThoseThatTheyKnow() {
+    void aNodeThatSeesOnlyNodesWithoutAStoreWaitsForTheirNeighbours() {
         Announcement storeless = new Announcement(
                 Samples.peer("a"), "", Standing.MEMBER, "", "", "", "", "", FeatureLevels.BUILD.upTo(1), false);
 
         assertThat(BootstrapDecision.decide(
                         empty("b", "b"),
-                        new BootstrapDecision.Surroundings(
+                        new BootstrapDecision.KnownNodes(
                                 true, 1, 1, "the interest of a", Set.of(), List.of(storeless))))
                 .isInstanceOf(Decision.Wait.class);
         assertThat(BootstrapDecision.decide(empty("b", "b"), routes(1, 1, storeless)))
-                .isEqualTo(new Decision.Found());
+                .isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
@@ -93,7 +93,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void aGrantPassesOnOnlyOnceItsHolderHasGivenWay() {
+    void aGrantMovesOnlyOnceItsHolderHasGivenUpItsClaim() {
         assertThat(BootstrapDecision.decide(empty("c", "b"), routes(1, 1, waiting("a", "a"), waiting("b", "b"))))
                 .isInstanceOf(Decision.Wait.class);
         assertThat(BootstrapDecision.decide(empty("c", "b"), routes(1, 1, waiting("a", "a"), waiting("b", ""))))
@@ -109,7 +109,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void whoReachesAClusterJoinsIt() {
+    void aNodeThatReachesAClusterJoinsIt() {
         assertThat(BootstrapDecision.decide(empty("a", "a"), routes(3, 2, waiting("b", "a"), member("c", "X"))))
                 .isEqualTo(new Decision.Join("X"));
     }
@@ -121,7 +121,7 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void aClusterGoesBeforeOneThatGivesWay() {
+    void anEstablishedClusterIsPreferredToAYieldingOne() {
         assertThat(BootstrapDecision.decide(empty("d", ""), routes(2, 2, yielding("a", "X"), member("b", "Y"))))
                 .isEqualTo(new Decision.Join("Y"));
     }
@@ -135,31 +135,31 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void theNamedInitialMembersFoundTogetherAndNobodyElse() {
-        BootstrapDecision.Surroundings two = new BootstrapDecision.Surroundings(
+    void onlyTheNamedInitialMembersBootstrapTogether() {
+        BootstrapDecision.KnownNodes two = new BootstrapDecision.KnownNodes(
                 true, 1, 1, "", Set.of("b", "c"), List.of(waiting("a", ""), waiting("c", "b")));
 
-        assertThat(BootstrapDecision.decide(empty("b", "b"), two)).isEqualTo(new Decision.Found());
-        BootstrapDecision.Surroundings asA = new BootstrapDecision.Surroundings(
+        assertThat(BootstrapDecision.decide(empty("b", "b"), two)).isEqualTo(new Decision.BootstrapCluster());
+        BootstrapDecision.KnownNodes asA = new BootstrapDecision.KnownNodes(
                 true, 1, 1, "", Set.of("b", "c"), List.of(waiting("b", ""), waiting("c", "")));
         assertThat(BootstrapDecision.decide(empty("a", ""), asA))
                 .isEqualTo(new Decision.Wait("to be taken in by the founders"));
-        BootstrapDecision.Surroundings missing =
-                new BootstrapDecision.Surroundings(true, 1, 1, "", Set.of("b", "c"), List.of(waiting("a", "")));
+        BootstrapDecision.KnownNodes missing =
+                new BootstrapDecision.KnownNodes(true, 1, 1, "", Set.of("b", "c"), List.of(waiting("a", "")));
         assertThat(BootstrapDecision.decide(empty("b", ""), missing))
                 .isEqualTo(new Decision.Wait("for the founders c"));
     }
 
     @Test
-    void aInitialMemberGoesOnWhereItStopped() {
+    void anInterruptedBootstrapIsResumed() {
         BootstrapDecision.Self initialMember =
                 new BootstrapDecision.Self("b", Stage.FOUNDING, "X", "b", Standing.WAITING);
 
-        assertThat(BootstrapDecision.decide(initialMember, routes(3, 2))).isEqualTo(new Decision.Found());
+        assertThat(BootstrapDecision.decide(initialMember, routes(3, 2))).isEqualTo(new Decision.BootstrapCluster());
     }
 
     @Test
-    void whoJoinsGoesOnEvenIfItsInitialMemberIsGone() {
+    void aJoiningNodeContinuesEvenIfTheInitialMemberIsGone() {
         BootstrapDecision.Self joining = new BootstrapDecision.Self("b", Stage.JOINING, "X", "a", Standing.MEMBER);
 
         assertThat(BootstrapDecision.decide(joining, routes(3, 2, waiting("c", "a"))))
@@ -167,11 +167,11 @@ class BootstrapDecisionTest {
     }
 
     @Test
-    void anUnusedClusterOfOneGivesWay() {
+    void anUnusedSingleNodeClusterYields() {
         BootstrapDecision.Self alone = new BootstrapDecision.Self("a", Stage.MEMBER, "X", "", Standing.YIELDING);
 
         assertThat(BootstrapDecision.decide(alone, routes(0, 0, member("b", "Y"))))
-                .isEqualTo(new Decision.GiveWay("Y"));
+                .isEqualTo(new Decision.Abandon("Y"));
         assertThat(BootstrapDecision.decide(alone, routes(0, 0, yielding("b", "Y"))))
                 .isEqualTo(new Decision.Stay());
         assertThat(BootstrapDecision.decide(alone, routes(0, 0, waiting("b", ""))))
@@ -192,8 +192,8 @@ class BootstrapDecisionTest {
         return new BootstrapDecision.Self(name, Stage.NONE, "", grantedTo, Standing.WAITING);
     }
 
-    private static BootstrapDecision.Surroundings routes(int configured, int toOthers, Announcement... present) {
-        return new BootstrapDecision.Surroundings(true, configured, toOthers, "", Set.of(), Arrays.asList(present));
+    private static BootstrapDecision.KnownNodes routes(int configured, int toOthers, Announcement... present) {
+        return new BootstrapDecision.KnownNodes(true, configured, toOthers, "", Set.of(), Arrays.asList(present));
     }
 
     private static Announcement waiting(String name, String grantedTo) {

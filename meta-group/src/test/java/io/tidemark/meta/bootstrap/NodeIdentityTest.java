@@ -48,7 +48,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void aMembersMissingFileIsMadeAgainFromItsCopy() throws IOException {
+    void aMembersMissingFileIsRestoredFromItsCopy() throws IOException {
         NodeIdentity member = open("n1", 1);
         member.enter(Stage.MEMBER, "11111111-1111-1111-1111-111111111111");
         Files.delete(directory.resolve("node-identity"));
@@ -71,7 +71,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void aMembersDamagedFileIsMadeAgainFromItsCopy(@TempDir Path home) throws IOException {
+    void aMembersCorruptFileIsRestoredFromItsCopy(@TempDir Path home) throws IOException {
         NodeIdentity first = NodeIdentity.open(home, "n1", new SplittableRandom(1));
         first.enter(NodeIdentity.Stage.MEMBER, "cluster-1");
         Path file = home.resolve("node-identity");
@@ -91,7 +91,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void aFileWithoutAChecksumIsTakenAndGetsACopy(@TempDir Path home) throws IOException {
+    void aFileWithoutAChecksumIsAcceptedAndGetsACopy(@TempDir Path home) throws IOException {
         Files.writeString(home.resolve("node-identity"), "peer=n1~0000000a\nstage=MEMBER\ncluster=c\ngranted=\nend=\n");
 
         assertThat(NodeIdentity.open(home, "n1", new SplittableRandom(1)).peer())

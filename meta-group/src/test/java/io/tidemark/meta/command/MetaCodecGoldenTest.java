@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class MetaCodecGoldenTest {
     private static final StreamId STREAM = new StreamId("5d3a");
     private static final List<MetaCommand> COMMANDS = List.of(
-            new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")),
+            new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")),
             new MetaCommand.PutNode(Samples.node("n2")),
             new MetaCommand.RemoveNode(Samples.peer("n2")),
             Samples.createStream(7, Samples.stream("ORDERS", "orders.>"), "n1", "n2", "n3"),
@@ -42,13 +42,13 @@ class MetaCodecGoldenTest {
             new MetaCommand.ReportDamaged(STREAM, Samples.peer("n3"), 12),
             new MetaCommand.AdvanceRecovery(STREAM, Samples.peer("n3"), 13),
             new MetaCommand.ReportApplied(STREAM, 14),
-            new MetaCommand.Once("feed", 15, new MetaCommand.DeleteStream(STREAM)),
+            new MetaCommand.Deduplicated("feed", 15, new MetaCommand.DeleteStream(STREAM)),
             new MetaCommand.PlaceStream(
                     STREAM,
                     Samples.stream("ORDERS", "orders.*"),
                     List.of(Samples.peer("n1")),
                     16,
-                    new Move.Wish(Move.Cause.WHOLE_GROUP, "n3"),
+                    new Move.MoveTarget(Move.Cause.WHOLE_GROUP, "n3"),
                     null),
             new MetaCommand.ReportDropped(STREAM),
             new MetaCommand.ReportSettled(STREAM),
@@ -57,9 +57,9 @@ class MetaCodecGoldenTest {
                     Samples.stream("ORDERS", "orders.*"),
                     List.of(Samples.peer("n1")),
                     16,
-                    new Move.Wish(Move.Cause.WHOLE_GROUP, ""),
+                    new Move.MoveTarget(Move.Cause.WHOLE_GROUP, ""),
                     Samples.group(8)),
-            new MetaCommand.PlaceStream(STREAM, null, new Move.Wish(Move.Cause.RELOCATION, "n3", List.of("ssd"))),
+            new MetaCommand.PlaceStream(STREAM, null, new Move.MoveTarget(Move.Cause.RELOCATION, "n3", List.of("ssd"))),
             new MetaCommand.CancelMove(STREAM),
             new MetaCommand.ReportHalted(STREAM, 17));
 
@@ -119,8 +119,8 @@ class MetaCodecGoldenTest {
     }
 
     @Test
-    void whatWasDoneOnceKeepsItsBytes() throws IOException {
-        OnceRow row = new OnceRow("feed", new MetaReply.Put(16, 7, "c0ffee", true));
+    void aOnceRowKeepsItsBytes() throws IOException {
+        DeduplicationRow row = new DeduplicationRow("feed", new MetaReply.Put(16, 7, "c0ffee", true));
 
         Bytes written = RowCodec.encode(row);
 
@@ -129,10 +129,11 @@ class MetaCodecGoldenTest {
     }
 
     @Test
-    void nothingIsDoneOnceTwice() {
-        MetaCommand once = new MetaCommand.Once("feed", 15, new MetaCommand.DeleteStream(STREAM));
+    void aOnceCommandCannotBeNested() {
+        MetaCommand once = new MetaCommand.Deduplicated("feed", 15, new MetaCommand.DeleteStream(STREAM));
 
-        assertThatThrownBy(() -> new MetaCommand.Once("food", 15, once)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new MetaCommand.Deduplicated("food", 15, once))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.ReleasedSubjects;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.config.DesiredConsumer;
@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of the meta group's rows, beside those that {@link MetaCodecGoldenTest} has. {@code -Dgolden.rewrite=true} writes
- * the file anew: only for what no store holds yet.
+ * Checks the bytes of the meta group's rows that {@link MetaCodecGoldenTest} doesn't cover against a golden file.
+ * {@code -Dgolden.rewrite=true} regenerates the file; use it only for rows that no store holds yet.
  */
 final class MetaRowsGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/meta-rows.txt");
@@ -38,7 +38,7 @@ final class MetaRowsGoldenTest {
             new Replicas(
                     List.of(Samples.peer("n1"), Samples.peer("n2")),
                     List.of(Samples.peer("n1"), Samples.peer("n3")),
-                    new TreeMap<>(Map.of(Samples.peer("n2"), Recovery.REMOVING)),
+                    new TreeMap<>(Map.of(Samples.peer("n2"), Phase.REMOVING)),
                     11,
                     Samples.group(3),
                     null),

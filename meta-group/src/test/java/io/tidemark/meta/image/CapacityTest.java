@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CapacityTest {
     @Test
-    void theScarcestMeansCounts() {
+    void theScarcestResourceLimitsTheCapacity() {
         assertThat(Capacity.of(2, 4L << 30, 65_536)).isEqualTo(new Capacity(256, 131_072));
         assertThat(Capacity.of(16, 8L << 30, 65_536).groups()).isEqualTo(512);
         assertThat(Capacity.of(16, 8L << 30, 1024).groups()).isEqualTo(128);
@@ -78,7 +78,7 @@ class CapacityTest {
         try (SingleNode node = new SingleNode(directory, new MemoryStore(), 1)) {
             node.joinedCluster().get(1, TimeUnit.MINUTES);
             node.meta()
-                    .judgeAccountsBy((account, present, config) -> present.filter(
+                    .setAccountBudgets((account, present, config) -> present.filter(
                                                     other -> !other.name().equals(config.name()))
                                             .mapToLong(other -> other.limits().maxBytes())
                                             .sum()

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The indexes beside a plain map. */
+/** Compares the indexes with a plain map. */
 class StreamsTest {
     private static final List<String> ACCOUNTS = List.of("A", "B");
 
@@ -25,7 +25,7 @@ class StreamsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void eachIndexShowsTheSame(long seed) {
+    void eachIndexMatchesAPlainMap(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         for (int step = 0; step < 500; step++) {
             Streams before = streams;
@@ -74,7 +74,7 @@ class StreamsTest {
                 new StreamId("id-" + number),
                 number,
                 group,
-                random.nextBoolean() ? replicas : replicas.apart(Samples.group(9), 2),
+                random.nextBoolean() ? replicas : replicas.splitFrom(Samples.group(9), 2),
                 ACCOUNTS.get(number % 2),
                 config,
                 0,

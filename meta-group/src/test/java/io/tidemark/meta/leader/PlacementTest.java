@@ -117,7 +117,7 @@ class PlacementTest {
     }
 
     @Test
-    void anUpdateNeedsRoomForWhatItAddsOnly() {
+    void anUpdateNeedsRoomOnlyForTheIncrease() {
         StreamAssignment stream = reserving("n1", 50);
         MetaImage image =
                 new MetaImage(1, "cluster", 1, 9, Map.of("n1", limited("n1", 80)), Map.of(1, stream), Map.of());
@@ -157,7 +157,7 @@ class PlacementTest {
     }
 
     @Test
-    void aStreamMovesOnlyFromWhereItMayNotBe() {
+    void aStreamMovesOnlyOffIneligibleNodes() {
         MetaImage image = tagged("ssd", "ssd", "big");
         StreamAssignment stream = stream(List.of(Samples.peer("n1"), Samples.peer("n3")));
 
@@ -166,11 +166,16 @@ class PlacementTest {
                         NODES.keySet(),
                         stream,
                         placed(2, "ssd"),
-                        new Move.Wish(Move.Cause.RELOCATION, ""),
+                        new Move.MoveTarget(Move.Cause.RELOCATION, ""),
                         POLICY))
                 .contains(List.of(Samples.peer("n1"), Samples.peer("n2")));
         assertThat(Placement.change(
-                        image, NODES.keySet(), stream, placed(2), new Move.Wish(Move.Cause.RELOCATION, ""), POLICY))
+                        image,
+                        NODES.keySet(),
+                        stream,
+                        placed(2),
+                        new Move.MoveTarget(Move.Cause.RELOCATION, ""),
+                        POLICY))
                 .contains(stream.peers());
     }
 
@@ -234,7 +239,7 @@ class PlacementTest {
         return stream(List.of(Samples.peer(peer)));
     }
 
-    /** Each has a number and a group of its own. */
+    /** Each stream gets its own number and group. */
     private StreamAssignment stream(List<PeerId> peers) {
         streams++;
         return new StreamAssignment(

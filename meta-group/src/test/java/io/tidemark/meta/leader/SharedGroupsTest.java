@@ -8,7 +8,7 @@ import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
@@ -58,13 +58,13 @@ class SharedGroupsTest {
     void aGroupThatIsBeingMovedIsLeftAlone() {
         fill();
         streams.replaceAll((number, stream) ->
-                number == 7 ? stream : stream.with(stream.replicas().with(Samples.peer("n2"), Recovery.JOINING, 9)));
+                number == 7 ? stream : stream.with(stream.replicas().with(Samples.peer("n2"), Phase.JOINING, 9)));
 
         assertThat(choose()).contains(Samples.group(7));
     }
 
     @Test
-    void aGroupThatLacksANodeIsJoinedOnlyWhereANewOneWouldLackItToo() {
+    void aGroupThatLacksANodeIsJoinedOnlyIfANewOneWouldLackItToo() {
         fill();
         List<PeerId> others = List.of(Samples.peer("n1"), Samples.peer("n2"), Samples.peer("n4"));
 

@@ -25,7 +25,7 @@ class TakeoverTest {
             Map.of());
 
     @Test
-    void anotherStoreUnderANameHasAnOwnerBeforeIt() {
+    void aNewStoreUnderAKnownNameHasAPreviousOwner() {
         PeerId reborn = new PeerId("n3", "00000009");
 
         assertThat(Takeover.ownerBefore(IMAGE, Samples.node(reborn, Peer.Kind.LISTENER)))
@@ -35,7 +35,7 @@ class TakeoverTest {
     }
 
     @Test
-    void whatHangsOnOneStoreAloneWouldBeLostWithIt() {
+    void streamsThatDependOnOneStoreWouldBeLostWithIt() {
         assertThat(Takeover.lost(IMAGE, Samples.peer("n3"))).containsExactly("ONE");
         assertThat(Takeover.lost(IMAGE, Samples.peer("n2"))).isEmpty();
     }

@@ -12,7 +12,7 @@ import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.raft.GroupId;
@@ -41,7 +41,7 @@ class GroupPlanTest {
     private final Here here = new Here();
 
     @Test
-    void aWantedStreamIsFormedByAllItsPeers() {
+    void aDesiredStreamsGroupIsFormedByAllItsPeers() {
         here.image = image(STREAM);
 
         assertThat(here.steps()).containsExactly(new Step.Start(STREAM, List.of(voter("n1"), voter("n2"))));
@@ -58,7 +58,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void whatRunsIsLeftRunning() {
+    void aRunningGroupIsLeftRunning() {
         here.image = image(STREAM);
         here.running = Set.of(group(1));
         here.onDisk = Set.of(group(1));
@@ -67,7 +67,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void otherNodesStreamsAreTheirs() {
+    void streamsOfOtherNodesAreIgnored() {
         here.image = image(stream("n2", "n3"));
 
         assertThat(here.steps()).isEmpty();
@@ -81,9 +81,9 @@ class GroupPlanTest {
         assertThat(here.steps()).isEmpty();
     }
 
-    /** The one that never started is needed: its vote may be what the other sound copy lacks. */
+    /** The member that never started is needed: the other healthy replica may lack a quorum without its vote. */
     @Test
-    void aInitialMemberJoinsThoseThatFormedTheGroupAlthoughOneOfThemIsLost() {
+    void anInitialMemberJoinsTheOthersAlthoughOneOfThemIsLost() {
         PeerId reborn = new PeerId("n2", "00000002");
         here.image = image(with(THREE.replicas().replaced(peer("n2"), reborn, 8)), nodesWith(reborn));
 
@@ -101,18 +101,18 @@ class GroupPlanTest {
     }
 
     @Test
-    void aDamagedCopyIsReportedAndStaysOut() {
+    void aCorruptReplicaIsReportedAndStaysOut() {
         here.image = image(THREE);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
 
         assertThat(here.steps()).containsExactly(new Step.ReportDamaged(THREE));
-        here.recovery("n1", Recovery.REMOVING);
+        here.recovery("n1", Phase.REMOVING);
         assertThat(here.steps()).isEmpty();
     }
 
     @Test
-    void aCopyThatIsFoundDamagedWhileItRunsIsStoppedFirst() {
+    void aReplicaThatIsFoundCorruptWhileItRunsIsStoppedFirst() {
         here.image = image(THREE);
         here.onDisk = Set.of(group(1));
         here.running = Set.of(group(1));
@@ -122,8 +122,8 @@ class GroupPlanTest {
     }
 
     @Test
-    void aDamagedCopyIsDroppedOnceTheOthersHaveTakenItOut() {
-        here.recovery("n1", Recovery.REMOVED);
+    void aCorruptReplicaIsDroppedOnceTheOthersHaveRemovedIt() {
+        here.recovery("n1", Phase.REMOVED);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
 
@@ -132,10 +132,10 @@ class GroupPlanTest {
         assertThat(here.steps()).containsExactly(new Step.Leave(stream()));
     }
 
-    /** It may be from before a repair whose copy counts by now. */
+    /** The image may predate a recovery whose new replica now counts. */
     @Test
-    void noCopyIsDroppedByTheWordOfAnImageThatMayBeOld() {
-        here.recovery("n1", Recovery.REMOVED);
+    void noReplicaIsDroppedBasedOnAnImageThatMayBeStale() {
+        here.recovery("n1", Phase.REMOVED);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
         here.upToDate = false;
@@ -144,15 +144,15 @@ class GroupPlanTest {
     }
 
     @Test
-    void aCopyThatIsStagedStartsEmpty() {
-        here.recovery("n1", Recovery.STAGING);
+    void aStagedReplicaStartsEmpty() {
+        here.recovery("n1", Phase.STAGING);
 
         assertThat(here.steps()).containsExactly(new Step.Start(stream(), List.of()));
     }
 
     @Test
-    void aCopyThatIsDamagedWhileItIsStagedIsReportedAgain() {
-        here.recovery("n1", Recovery.STAGING);
+    void aReplicaThatIsCorruptedWhileStagedIsReportedAgain() {
+        here.recovery("n1", Phase.STAGING);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
 
@@ -160,19 +160,19 @@ class GroupPlanTest {
     }
 
     @Test
-    void damageThatCannotBeRepairedIsSaidAndNotReported() {
+    void corruptionThatCannotBeRepairedIsLoggedAndNotReported() {
         here.image = image(STREAM);
         here.onDisk = Set.of(group(1));
         here.damaged = Set.of(group(1));
         assertThat(here.steps())
-                .containsExactly(new Step.SayDamaged(STREAM, "no majority of the stream's copies would be left"));
+                .containsExactly(new Step.WarnDamaged(STREAM, "no majority of the stream's copies would be left"));
 
-        here.recovery("n3", Recovery.STAGING);
-        assertThat(here.steps()).first().isInstanceOf(Step.SayDamaged.class);
+        here.recovery("n3", Phase.STAGING);
+        assertThat(here.steps()).first().isInstanceOf(Step.WarnDamaged.class);
     }
 
     @Test
-    void aCopyThatWasNeitherFormedNorStagedHereIsALoss() {
+    void aMissingReplicaThatIsNeitherInitialNorStagedCountsAsLost() {
         here.self = new PeerId("n1", "00000002");
         here.image = image(
                 with(THREE.replicas().replaced(peer("n1"), here.self, 8).with(here.self, null, 9)),
@@ -190,17 +190,17 @@ class GroupPlanTest {
     }
 
     @Test
-    void aStreamThatHasLostAMajorityOfItsCopiesIsNamedAndStaysDown() {
+    void aStreamThatHasLostAMajorityOfItsReplicasIsLoggedAndStaysDown() {
         here.self = new PeerId("n1", "00000002");
         here.image = image(with(STREAM.replicas().replaced(peer("n1"), here.self, 8)), nodesWith(here.self));
 
-        assertThat(here.steps()).containsExactly(new Step.SayLost(stream()));
+        assertThat(here.steps()).containsExactly(new Step.WarnLost(stream()));
     }
 
     @Test
-    void theLeaderTakesADamagedPeerOutAndSaysSo() {
+    void theLeaderRemovesACorruptPeerAndReportsIt() {
         here.leads("n1", "n2", "n3");
-        here.recovery("n3", Recovery.REMOVING);
+        here.recovery("n3", Phase.REMOVING);
 
         assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"))));
         here.leads("n1", "n2");
@@ -208,19 +208,19 @@ class GroupPlanTest {
     }
 
     @Test
-    void theLeaderTakesInOnlyWhoHasDroppedTheDamagedCopy() {
+    void theLeaderAddsAPeerOnlyAfterItHasDroppedItsCorruptReplica() {
         here.leads("n1", "n2");
-        here.recovery("n3", Recovery.REMOVED);
+        here.recovery("n3", Phase.REMOVED);
 
         assertThat(here.steps()).isEmpty();
-        here.recovery("n3", Recovery.STAGING);
+        here.recovery("n3", Phase.STAGING);
         assertThat(here.steps()).containsExactly(change(List.of(voter("n1"), voter("n2"), voter("n3"))));
         here.leads("n1", "n2", "n3");
         assertThat(here.steps()).containsExactly(new Step.AdvanceRecovery(stream(), peer("n3")));
     }
 
     @Test
-    void aLostIncarnationGoesBeforeTheNewOneComes() {
+    void aLostIncarnationIsRemovedBeforeTheNewOneIsAdded() {
         PeerId reborn = new PeerId("n3", "00000002");
         here.leads("n1", "n2", "n3");
         here.image = image(with(THREE.replicas().replaced(peer("n3"), reborn, 8)), nodesWith(reborn));
@@ -232,9 +232,12 @@ class GroupPlanTest {
                         voter("n1"), voter("n2"), node(reborn, Peer.Kind.VOTER).raft())));
     }
 
-    /** It is restored from a backup that is older than the group: alone it would be the founders' majority. */
+    /**
+     * The member is restored from a backup that is older than the group; alone, it would be a majority of the initial
+     * members.
+     */
     @Test
-    void aInitialMemberWithoutItsCopyDoesNotFormAGroupAgainThatHasGrown() {
+    void anInitialMemberWithoutItsReplicaDoesNotReformAGroupThatHasGrown() {
         List<PeerId> peers = List.of(peer("n1"), peer("n2"), peer("n3"));
         here.image = image(with(new Replicas(peers, List.of(peer("n1")), Map.of(), 8, null, null)));
 
@@ -242,11 +245,11 @@ class GroupPlanTest {
     }
 
     @Test
-    void aRemovalIsNotHeldUpByANewIncarnationThatCannotBeFilled() {
+    void aRemovalIsNotHeldUpByANewIncarnationThatCannotCatchUp() {
         PeerId reborn = new PeerId("n3", "00000002");
         here.leads("n1", "n2", "n3");
         here.image = image(
-                with(THREE.replicas().replaced(peer("n3"), reborn, 8).with(peer("n2"), Recovery.REMOVING, 9)),
+                with(THREE.replicas().replaced(peer("n3"), reborn, 8).with(peer("n2"), Phase.REMOVING, 9)),
                 nodesWith(reborn));
 
         assertThat(here.steps()).contains(change(List.of(voter("n1"), voter("n3"))));
@@ -261,9 +264,9 @@ class GroupPlanTest {
         assertThat(here.steps()).containsExactly(new Step.Stop(group(1)));
     }
 
-    /** Its picture may be older than the group. */
+    /** The node's image may be older than the group. */
     @Test
-    void aNodeThatCatchesUpSaysNothingOfWhatItDoesNotKnowYet() {
+    void aNodeThatIsCatchingUpDoesNotWarnAboutUnknownGroups() {
         here.image = image(null);
         here.onDisk = Set.of(group(1));
         here.upToDate = false;
@@ -272,7 +275,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void absenceStopsAndKeepsButNeverDeletes() {
+    void aGroupThatIsMissingFromTheImageIsStoppedButNeverDeleted() {
         here.image = image(null);
         here.running = Set.of(group(1));
         here.onDisk = Set.of(group(1), group(2));
@@ -283,7 +286,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void anEmptyImageSaysNothingAboutData() {
+    void anEmptyImageLeavesDataAlone() {
         here.image = MetaImage.EMPTY;
         here.onDisk = Set.of(group(1));
 
@@ -301,7 +304,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void aTombstoneThatDoesNotWaitForThisPeerConcernsOthers() {
+    void aTombstoneThatDoesNotWaitForThisPeerIsIgnored() {
         here.image = buried(TOMBSTONE);
         here.self = new PeerId("n1", "00000002");
         here.onDisk = Set.of(group(1));
@@ -310,7 +313,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void theMetaLeaderTakesTheNodesInOneAtATime() {
+    void theMetaLeaderAddsNodesOneAtATime() {
         here.image = image(null, node("n1"), listener("n2"), listener("n3"));
         here.leads = true;
         here.members = List.of(voter("n1"));
@@ -326,7 +329,7 @@ class GroupPlanTest {
         here.members = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"));
         here.live = Set.of("n1", "n3", "n4");
 
-        assertThat(here.steps()).containsExactly(new Step.HandOver(META, peer("n3")));
+        assertThat(here.steps()).containsExactly(new Step.TransferLeadership(META, peer("n3")));
     }
 
     @Test
@@ -338,7 +341,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void theImageLearnsWhoVotes() {
+    void theImageRecordsWhichNodesVote() {
         here.image = image(null, node("n1"), listener("n2"), node("n3"));
         here.leads = true;
         here.members = List.of(voter("n1"), voter("n2"), voter("n3"));
@@ -357,7 +360,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void theStreamsLeaderReportsTheLossOfWhatItGaveUp() {
+    void theStreamsLeaderReportsReleasedSubjectsAsApplied() {
         here.leads("n1", "n2", "n3");
         here.image = image(THREE.with(Samples.stream("A", "other"), 7));
 
@@ -365,7 +368,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void onlyTheStreamsLeaderReportsIt() {
+    void onlyTheStreamsLeaderReportsReleasedSubjects() {
         here.running = Set.of(group(1));
         here.onDisk = Set.of(group(1));
         here.image = image(THREE.with(Samples.stream("A", "other"), 7));
@@ -374,7 +377,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void aNewPeerComesInBeforeAnOldOneGoes() {
+    void aNewPeerJoinsBeforeAnOldOneLeaves() {
         here.leads("n1", "n2", "n3");
         here.live = Set.of("n1", "n2", "n3", "n4");
         here.image = image(
@@ -394,7 +397,7 @@ class GroupPlanTest {
     @Test
     void aRemovedNodeThatRunsStaysInTheGroupWhileAnotherOneIsDown() {
         here.leads("n1", "n2", "n3");
-        here.image = image(with(THREE.replicas().with(peer("n3"), Recovery.REMOVING, 8)), node("n1"), node("n2"));
+        here.image = image(with(THREE.replicas().with(peer("n3"), Phase.REMOVING, 8)), node("n1"), node("n2"));
 
         here.live = Set.of("n1", "n3");
         assertThat(here.steps()).isEmpty();
@@ -414,9 +417,9 @@ class GroupPlanTest {
     @Test
     void aStreamsLeaderThatWasRemovedHandsOverInsteadOfRemovingItself() {
         here.leads("n1", "n2", "n3");
-        here.image = image(with(THREE.replicas().with(peer("n1"), Recovery.REMOVING, 8)), node("n2"), node("n3"));
+        here.image = image(with(THREE.replicas().with(peer("n1"), Phase.REMOVING, 8)), node("n2"), node("n3"));
 
-        assertThat(here.steps()).containsExactly(new Step.HandOver(group(1), peer("n2")));
+        assertThat(here.steps()).containsExactly(new Step.TransferLeadership(group(1), peer("n2")));
     }
 
     @Test
@@ -428,25 +431,26 @@ class GroupPlanTest {
         here.leads("n1", "n3");
         assertThat(here.steps())
                 .containsExactly(
-                        new Step.AdvanceRecovery(stream(), peer("n2")), new Step.HandOver(group(1), peer("n3")));
+                        new Step.AdvanceRecovery(stream(), peer("n2")),
+                        new Step.TransferLeadership(group(1), peer("n3")));
     }
 
     @Test
-    void aCopyIsDroppedOnlyOnceTheOthersHaveTakenItOut() {
+    void aReplicaIsDroppedOnlyOnceTheOthersHaveRemovedIt() {
         here.running = Set.of(group(1));
         here.onDisk = Set.of(group(1));
         Replicas leaving = THREE.replicas().moved(List.of(peer("n2"), peer("n3")), 8);
         here.image = image(with(leaving));
         assertThat(here.steps()).isEmpty();
 
-        here.image = image(with(leaving.with(peer("n1"), Recovery.RETIRED, 9)));
+        here.image = image(with(leaving.with(peer("n1"), Phase.RETIRED, 9)));
         assertThat(here.steps()).containsExactly(new Step.Stop(group(1)));
         here.running = Set.of();
         assertThat(here.steps()).containsExactly(new Step.Leave(stream()));
     }
 
     @Test
-    void whatARemovedNodeCarriedIsPlacedAgainWhereThereIsAnotherNode() {
+    void aRemovedNodesStreamsArePlacedAgainIfThereIsAnotherNode() {
         StreamAssignment three = THREE.with(Samples.replicated(THREE.config(), 3), 5);
         here.leads = true;
         here.members = List.of(voter("n1"));
@@ -459,7 +463,7 @@ class GroupPlanTest {
     }
 
     @Test
-    void aDeletedStreamIsDroppedByTheLeaderOfTheGroupThatGoesOn() {
+    void aDeletedStreamIsDroppedByTheLeaderOfItsSharedGroup() {
         Tombstone neighbour = new Tombstone(
                 new StreamId("stream-2"), 2, group(1), TOMBSTONE.held(), TOMBSTONE.remaining(), TOMBSTONE.replicas());
         here.leads("n1", "n2");
@@ -488,15 +492,15 @@ class GroupPlanTest {
     }
 
     @Test
-    void whoLacksTheFormerGroupIsFilledByTheOthers() {
+    void aPeerWithoutTheFormerGroupIsCaughtUpByTheOthers() {
         here.image = image(apart());
 
         assertThat(here.steps()).containsExactly(new Step.ReportDamaged(apart()));
     }
 
-    /** On its way from group 1 to group 9. */
+    /** A stream that is moving from group 1 to group 9. */
     private static StreamAssignment apart() {
-        return THREE.in(group(9), THREE.replicas().apart(group(1), 8));
+        return THREE.in(group(9), THREE.replicas().splitFrom(group(1), 8));
     }
 
     private static MetaImage with(MetaImage image, Tombstone tombstone) {
@@ -564,7 +568,7 @@ class GroupPlanTest {
         return new MetaImage(7, "cluster", 1, 9, image.nodes(), Map.of(), Map.of(tombstone.id(), tombstone));
     }
 
-    /** A situation of node n1, for a test to change. */
+    /** A mutable plan input for node n1. */
     private static final class Here {
         private MetaImage image = MetaImage.EMPTY;
         private boolean upToDate = true;
@@ -578,12 +582,12 @@ class GroupPlanTest {
         private boolean leads;
         private List<Peer> members = List.of();
 
-        /** A stream of three, one of which is being repaired. */
-        private void recovery(String name, Recovery phase) {
+        /** A stream with three replicas, one of which is being recovered. */
+        private void recovery(String name, Phase phase) {
             image = image(with(THREE.replicas().with(peer(name), phase, 8)));
         }
 
-        /** The stream's group, with these members. */
+        /** Makes this node lead the stream's group, with these members. */
         private void leads(String... names) {
             running = Set.of(group(1));
             onDisk = Set.of(group(1));

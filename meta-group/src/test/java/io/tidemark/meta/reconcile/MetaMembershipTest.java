@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Members are written as names, with a star behind those that listen. */
+/** Members are written as names; listeners have a trailing star. */
 class MetaMembershipTest {
     @Test
     void oneNodeIsAClusterOfOne() {
@@ -36,12 +36,12 @@ class MetaMembershipTest {
     }
 
     @Test
-    void aNodeThatCannotBeReachedIsNotTakenIn() {
+    void anUnreachableNodeIsNotAdded() {
         assertThat(next("a", "a b c", "a b")).isEqualTo("a b*");
     }
 
     @Test
-    void aFourthNodeListensAndTheFifthBringsItIn() {
+    void aFourthNodeListensUntilThereIsAFifth() {
         assertThat(next("a b c", "a b c d", "a b c d")).isEqualTo("a b c d*");
         assertThat(next("a b c d*", "a b c d e", "a b c d e")).isEqualTo("a b c d");
         assertThat(next("a b c d", "a b c d e", "a b c d e")).isEqualTo("a b c d e");

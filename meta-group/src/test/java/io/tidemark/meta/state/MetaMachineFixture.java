@@ -35,7 +35,7 @@ final class MetaMachineFixture {
         return outcome;
     }
 
-    /** The refusal's error; fails where the command was accepted. */
+    /** The rejection's error; fails if the command was accepted. */
     JetStreamApiError refusal(MetaCommand command) {
         return ((MetaReply.Refused) apply(command)).reason().error();
     }

@@ -102,13 +102,13 @@ class MetaStateMachineLawsTest {
     private static List<MetaCommand> log(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<MetaCommand> log = new ArrayList<>();
-        log.add(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        log.add(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
         while (log.size() < COMMANDS) {
             MetaCommand command = command(random);
             boolean repeatable = random.nextInt(3) == 0;
             log.add(
                     repeatable
-                            ? new MetaCommand.Once("once-" + random.nextInt(20), random.nextInt(50), command)
+                            ? new MetaCommand.Deduplicated("once-" + random.nextInt(20), random.nextInt(50), command)
                             : command);
         }
         return log;
@@ -118,7 +118,7 @@ class MetaStateMachineLawsTest {
         int stream = random.nextInt(40);
         StreamId id = new StreamId("stream-" + stream);
         return switch (random.nextInt(15)) {
-            case 0 -> new MetaCommand.Found("22222222-2222-2222-2222-222222222222", Samples.node("n2"));
+            case 0 -> new MetaCommand.BootstrapCluster("22222222-2222-2222-2222-222222222222", Samples.node("n2"));
             case 1 -> new MetaCommand.PutNode(Samples.node(peer(random), Peer.Kind.LISTENER));
             case 2 -> new MetaCommand.RemoveNode(peer(random));
             case 3, 4, 5 ->

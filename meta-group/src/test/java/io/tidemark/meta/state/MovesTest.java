@@ -12,7 +12,7 @@ import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.Takeover;
 import io.tidemark.raft.PeerId;
@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Moves that are cancelled at each of their steps. */
+/** Tests cancelling a move at each of its steps. */
 class MovesTest {
     private static final StreamId STREAM = new StreamId("stream-1");
     private static final List<PeerId> ORIGIN = List.of(peer("n1"), peer("n2"), peer("n3"));
@@ -34,7 +34,7 @@ class MovesTest {
 
     @BeforeEach
     void theFourthNodeIsToReplaceTheThird() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
         List.of("n2", "n3", "n4").forEach(name -> meta.apply(new MetaCommand.PutNode(Samples.node(name))));
         meta.apply(Samples.createStream(1, CONFIG, "n1", "n2", "n3"));
         meta.apply(new MetaCommand.PlaceStream(
@@ -42,7 +42,7 @@ class MovesTest {
                 CONFIG.withPlacement(new StreamPlacement("", List.of("ssd"))),
                 List.of(peer("n1"), peer("n2"), peer("n4")),
                 replicas().revision(),
-                new Move.Wish(Move.Cause.RELOCATION, ""),
+                new Move.MoveTarget(Move.Cause.RELOCATION, ""),
                 group(9)));
     }
 
@@ -52,17 +52,16 @@ class MovesTest {
 
         assertThat(meta.image().stream(1).orElseThrow().config().placement()).isEqualTo(StreamPlacement.ANYWHERE);
         assertThat(replicas().destination()).isEqualTo(ORIGIN);
-        assertThat(replicas().recovery())
-                .isEqualTo(Map.of(peer("n3"), Recovery.RETIRING, peer("n4"), Recovery.JOINING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.RETIRING, peer("n4"), Phase.JOINING));
     }
 
     @Test
-    void aPeerThatNeverCameInOnlyDropsItsCopy() {
+    void aPeerThatNeverJoinedOnlyDropsItsReplica() {
         meta.apply(new MetaCommand.CancelMove(STREAM));
         halt();
 
         assertThat(replicas().peers()).isEqualTo(ORIGIN);
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n4"), Recovery.RETIRED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n4"), Phase.RETIRED));
         assertThat(replicas().move()).isNull();
     }
 
@@ -76,12 +75,11 @@ class MovesTest {
 
         halt();
 
-        assertThat(replicas().recovery())
-                .isEqualTo(Map.of(peer("n3"), Recovery.JOINING, peer("n4"), Recovery.RETIRING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.JOINING, peer("n4"), Phase.RETIRING));
     }
 
     @Test
-    void theNewPeerStaysWhereTheOldOneHasLeftTheCluster() {
+    void theNewPeerStaysIfTheOldOneHasLeftTheCluster() {
         meta.apply(new MetaCommand.RemoveNode(peer("n3")));
         meta.apply(new MetaCommand.CancelMove(STREAM));
         halt();
@@ -90,7 +88,7 @@ class MovesTest {
     }
 
     @Test
-    void aPeerThatIsOutAndAwayHoldsNothingUp() {
+    void aRemovedPeerThatIsDownBlocksNothing() {
         advance("n4", "n3");
 
         assertThat(meta.refusal(new MetaCommand.CancelMove(STREAM)))
@@ -101,7 +99,7 @@ class MovesTest {
     }
 
     @Test
-    void theOnlyCopyStaysWhereItIsIfTheTargetOfItsEvacuationIsLost() {
+    void theOnlyReplicaStaysIfTheTargetOfItsEvacuationIsLost() {
         meta.apply(Samples.createStream(2, stream("ONE", "one"), "n1"));
         StreamAssignment one = meta.image().stream(2).orElseThrow();
         meta.apply(new MetaCommand.PlaceStream(
@@ -109,7 +107,7 @@ class MovesTest {
                 null,
                 List.of(peer("n2")),
                 one.replicas().revision(),
-                new Move.Wish(Move.Cause.WHOLE_GROUP, "n1"),
+                new Move.MoveTarget(Move.Cause.WHOLE_GROUP, "n1"),
                 null));
         assertThat(Takeover.isDispensable(meta.image(), peer("n1"))).isFalse();
 

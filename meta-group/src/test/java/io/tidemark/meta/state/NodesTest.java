@@ -26,14 +26,14 @@ class NodesTest {
 
     @BeforeEach
     void twoNodes() {
-        meta.apply(new MetaCommand.Found(CLUSTER, Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster(CLUSTER, Samples.node("n1")));
         meta.apply(new MetaCommand.PutNode(Samples.node("n2")));
     }
 
     @Test
-    void aClusterIsFoundedOnce() {
-        MetaReply second =
-                meta.apply(new MetaCommand.Found("22222222-2222-2222-2222-222222222222", Samples.node("n2")));
+    void aClusterIsBootstrappedOnce() {
+        MetaReply second = meta.apply(
+                new MetaCommand.BootstrapCluster("22222222-2222-2222-2222-222222222222", Samples.node("n2")));
 
         assertThat(second).isInstanceOf(MetaReply.Refused.class);
         assertThat(meta.image().clusterId()).isEqualTo(CLUSTER);
@@ -53,7 +53,7 @@ class NodesTest {
     }
 
     @Test
-    void aTombstoneSaysWhatItsStreamHeldAtLast() {
+    void aTombstoneRecordsItsStreamsLastNameAndSubjects() {
         meta.apply(createStream(1, stream("A", "a"), "n1", "n2"));
         meta.apply(new MetaCommand.UpdateStream(FIRST, stream("A", "b", "c.*")));
         meta.apply(new MetaCommand.ReportApplied(FIRST, 9));
@@ -67,7 +67,7 @@ class NodesTest {
     }
 
     @Test
-    void aTombstoneDoesNotWaitForWhoIsRemovedForGood() {
+    void aTombstoneDoesNotWaitForAPermanentlyRemovedNode() {
         meta.apply(createStream(1, stream("A", "a"), "n1", "n2"));
         meta.apply(new MetaCommand.DeleteStream(FIRST));
         meta.apply(new MetaCommand.RemoveNode(peer("n2")));
@@ -77,7 +77,7 @@ class NodesTest {
     }
 
     @Test
-    void whoWasRemovedIsNeverTakenInAgain() {
+    void aRemovedNodeIsNeverAcceptedAgain() {
         meta.apply(new MetaCommand.RemoveNode(peer("n2")));
 
         assertThat(meta.apply(new MetaCommand.PutNode(Samples.node("n2")))).isInstanceOf(MetaReply.Refused.class);
@@ -102,7 +102,7 @@ class NodesTest {
     }
 
     @Test
-    void theFeatureLevelRisesOnlyWhenEveryNodeKnowsIt() {
+    void theFeatureLevelRisesOnlyWhenEveryNodeSupportsIt() {
         assertThat(meta.apply(new MetaCommand.RaiseFeatureLevel(2))).isInstanceOf(MetaReply.Refused.class);
         for (String name : new String[] {"n1", "n2"}) {
             NodeEntry node = Samples.node(name);

@@ -11,7 +11,7 @@ import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.Tombstone;
 import io.tidemark.meta.image.Replicas;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How lost and damaged copies get on, one durable step after the other. */
+/** Tests the recovery of lost and corrupt replicas, one durable phase at a time. */
 class RepairTest {
     private static final StreamId STREAM = new StreamId("stream-1");
     private static final PeerId REBORN = new PeerId("n3", "00000002");
@@ -29,21 +29,21 @@ class RepairTest {
 
     @BeforeEach
     void threeNodesAndAStream() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
         meta.apply(new MetaCommand.PutNode(Samples.node("n2")));
         meta.apply(new MetaCommand.PutNode(Samples.node("n3")));
         meta.apply(createStream(1, stream("A", "a"), "n1", "n2", "n3"));
     }
 
     @Test
-    void aDamagedCopyIsRemovedThenDroppedThenStaged() {
+    void aCorruptReplicaIsRemovedThenDroppedThenStaged() {
         assertThat(report(peer("n3"))).isInstanceOf(MetaReply.Done.class);
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.REMOVING));
 
         advance(peer("n3"));
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.REMOVED));
         advance(peer("n3"));
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.STAGING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.STAGING));
         advance(peer("n3"));
 
         assertThat(replicas().recovery()).isEmpty();
@@ -68,7 +68,7 @@ class RepairTest {
     }
 
     @Test
-    void onlyOneCopyIsRepairedAtATime() {
+    void onlyOneReplicaIsRepairedAtATime() {
         report(peer("n3"));
 
         assertThat(report(peer("n2"))).isInstanceOf(MetaReply.Refused.class);
@@ -89,7 +89,7 @@ class RepairTest {
     }
 
     @Test
-    void theOnlyCopyIsNotGivenUp() {
+    void theOnlyReplicaIsNotDiscarded() {
         meta.apply(createStream(2, stream("B", "b"), "n1"));
 
         assertThat(meta.apply(new MetaCommand.ReportDamaged(
@@ -106,10 +106,10 @@ class RepairTest {
 
         meta.apply(removed);
 
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVED));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.REMOVED));
     }
 
-    /** From the repair before: the copy that it is about has been replaced. */
+    /** The report is from the previous recovery: the replica that it refers to has been replaced. */
     @Test
     void aReportThatComesLateChangesNothing() {
         MetaCommand late =
@@ -124,13 +124,13 @@ class RepairTest {
     }
 
     @Test
-    void aCopyThatIsDamagedWhileItIsStagedBeginsAgain() {
+    void aReplicaThatIsCorruptedWhileStagedRestartsItsRecovery() {
         report(peer("n3"));
         advance(peer("n3"));
         advance(peer("n3"));
 
         assertThat(report(peer("n3"))).isInstanceOf(MetaReply.Done.class);
-        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.REMOVING));
     }
 
     @Test
@@ -138,7 +138,7 @@ class RepairTest {
         meta.apply(new MetaCommand.PutNode(reborn()));
 
         assertThat(replicas().peers()).containsExactly(peer("n1"), peer("n2"), REBORN);
-        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Recovery.STAGING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Phase.STAGING));
         assertThat(replicas().initialMembers()).containsExactly(peer("n1"), peer("n2"), peer("n3"));
         advance(REBORN);
         assertThat(replicas().recovery()).isEmpty();
@@ -153,7 +153,7 @@ class RepairTest {
         meta.apply(new MetaCommand.PutNode(reborn()));
         meta.apply(removed);
 
-        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Recovery.STAGING));
+        assertThat(replicas().recovery()).isEqualTo(Map.of(REBORN, Phase.STAGING));
     }
 
     @Test

@@ -13,7 +13,7 @@ import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
 import io.tidemark.meta.image.Move;
-import io.tidemark.meta.image.Replicas.Recovery;
+import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams that have a group in common, and those that leave it. */
+/** Tests streams that share a group, and streams that leave it. */
 class SharingTest {
     private static final StreamId FIRST = new StreamId("stream-1");
     private static final StreamId SECOND = new StreamId("stream-2");
@@ -33,7 +33,7 @@ class SharingTest {
 
     @BeforeEach
     void twoStreamsInOneGroup() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
         meta.apply(new MetaCommand.PutNode(Samples.node("n2")));
         meta.apply(new MetaCommand.PutNode(Samples.node("n3")));
         create(1, null);
@@ -41,13 +41,13 @@ class SharingTest {
     }
 
     @Test
-    void whoJoinsHasTheGroupAndItsReplicas() {
+    void aJoiningStreamGetsTheGroupAndItsReplicas() {
         assertThat(of(2).group()).isEqualTo(group(1));
         assertThat(of(2).replicas()).isEqualTo(of(1).replicas());
     }
 
     @Test
-    void aGroupGoesWithItsLastStreamAndIsNotJoinedAgain() {
+    void aGroupIsRemovedWithItsLastStreamAndIsNotJoinedAgain() {
         meta.apply(new MetaCommand.DeleteStream(FIRST));
         meta.apply(new MetaCommand.DeleteStream(SECOND));
 
@@ -57,12 +57,12 @@ class SharingTest {
     }
 
     @Test
-    void aCopyIsRepairedForAllThatAreInIt() {
+    void aReplicaIsRepairedForAllStreamsInTheGroup() {
         meta.apply(new MetaCommand.ReportDamaged(
                 SECOND, peer("n3"), of(2).replicas().revision()));
 
         assertThat(of(1).replicas()).isEqualTo(of(2).replicas());
-        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.REMOVING));
+        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.REMOVING));
     }
 
     @Test
@@ -76,7 +76,7 @@ class SharingTest {
     }
 
     @Test
-    void whoChangesItsReplicasAloneGetsAGroupOfItsOwn() {
+    void aStreamThatChangesItsReplicasAloneGetsItsOwnGroup() {
         place(List.of(peer("n2")), group(9));
 
         assertThat(of(1).group()).isEqualTo(group(1));
@@ -86,7 +86,7 @@ class SharingTest {
         assertThat(of(2).replicas().initialMembers()).isEqualTo(PEERS);
         assertThat(of(2).replicas().peers()).containsExactly(peer("n2"));
         assertThat(of(2).replicas().recovery())
-                .isEqualTo(Map.of(peer("n1"), Recovery.RETIRING, peer("n3"), Recovery.RETIRING));
+                .isEqualTo(Map.of(peer("n1"), Phase.RETIRING, peer("n3"), Phase.RETIRING));
         create(3, group(9));
         assertThat(of(3).group()).isEqualTo(group(3));
 
@@ -98,7 +98,10 @@ class SharingTest {
                 .containsExactly(group(1));
     }
 
-    /** The seed is gone with the former group: a founder that is restored from an older backup would begin empty. */
+    /**
+     * The seed is deleted with the former group, so an initial member that is restored from an older backup would start
+     * empty.
+     */
     @Test
     void fromLevelSevenOnASettledGroupHasNoInitialMembers() {
         for (NodeEntry node : meta.image().nodes().values()) {
@@ -120,23 +123,23 @@ class SharingTest {
     }
 
     @Test
-    void allMoveTogetherWhereNobodyIsToLeave() {
+    void allStreamsMoveTogetherIfNoneIsSplitOff() {
         place(List.of(peer("n1"), peer("n2")), null);
 
         assertThat(of(2).group()).isEqualTo(group(1));
         assertThat(of(1).replicas()).isEqualTo(of(2).replicas());
-        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Recovery.RETIRING));
+        assertThat(of(1).replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.RETIRING));
     }
 
     @Test
-    void aGroupKeepsItsPeersUntilTheyHaveCopiedWhatLeavesIt() {
+    void aGroupKeepsItsPeersUntilTheyHaveCopiedALeavingStream() {
         place(List.of(peer("n2")), group(9));
         MetaCommand shrink = new MetaCommand.PlaceStream(
                 FIRST,
                 replicated(of(1).config(), 1),
                 List.of(peer("n1")),
                 of(1).replicas().revision(),
-                new Move.Wish(Move.Cause.SCALE, ""),
+                new Move.MoveTarget(Move.Cause.SCALE, ""),
                 group(8));
 
         assertThat(meta.apply(shrink)).isInstanceOf(MetaReply.Refused.class);
@@ -145,7 +148,7 @@ class SharingTest {
     }
 
     @Test
-    void whoIsDeletedOnItsWayLeavesATombstoneInBothGroups() {
+    void aStreamDeletedDuringASplitLeavesATombstoneInBothGroups() {
         place(List.of(peer("n2")), group(9));
 
         meta.apply(new MetaCommand.DeleteStream(SECOND));
@@ -176,7 +179,7 @@ class SharingTest {
                         config,
                         peers,
                         of(2).replicas().revision(),
-                        new Move.Wish(apart == null ? Move.Cause.WHOLE_GROUP : Move.Cause.SCALE, ""),
+                        new Move.MoveTarget(apart == null ? Move.Cause.WHOLE_GROUP : Move.Cause.SCALE, ""),
                         apart)))
                 .isInstanceOf(MetaReply.Put.class);
     }

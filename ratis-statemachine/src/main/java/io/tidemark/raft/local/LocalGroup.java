@@ -32,11 +32,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of one in memory, without Raft and without a log: what it has applied is all it knows after a restart.
+ * A single-member group for tests, without Raft or a log: only applied entries survive a restart.
  *
- * <p>Started with {@link #start}, an own thread applies, and everything that was proposed meanwhile becomes one entry.
- * Started with {@link #startManual}, nothing is applied until {@link #applyNext()}, on the caller's thread, and {@link
- * #stepDown()} and {@link #lead()} play the elections.
+ * <p>With {@link #start}, a dedicated thread applies, and combines all pending proposals into one entry. With {@link
+ * #startManual}, nothing is applied until {@link #applyNext()}, which runs on the caller's thread; {@link #stepDown()}
+ * and {@link #lead()} simulate elections.
  */
 public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, AutoCloseable {
     private record Proposal<C, R>(C command, Bytes bytes, long term, CompletableFuture<R> reply) {}
@@ -63,7 +63,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         applier = manual ? null : Executors.newSingleThreadExecutor(DaemonThreads.named("apply-" + spec.name()));
     }
 
-    /** Leads at once and applies on a thread of its own. */
+    /** Starts a group that leads immediately and applies on its own thread. */
     public static <C extends Command, R, E> LocalGroup<C, R, E> start(
             GroupSpec<C, R, E> spec, Store store, LongSupplier clockNanos) {
         LocalGroup<C, R, E> group = new LocalGroup<>(spec, store, clockNanos, false);
@@ -71,7 +71,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         return group;
     }
 
-    /** Leads at once and applies only when it's told to. */
+    /** Starts a group that leads immediately and applies only on request. */
     public static <C extends Command, R, E> LocalGroup<C, R, E> startManual(
             GroupSpec<C, R, E> spec, Store store, LongSupplier clockNanos) {
         LocalGroup<C, R, E> group = new LocalGroup<>(spec, store, clockNanos, true);
@@ -137,19 +137,19 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
                 leadership(), leaderSinceNanos, index, index, List.of(new GroupStatus.Member(self, true, false, 0, 0)));
     }
 
-    /** How many commands wait to be applied. */
+    /** The number of commands waiting to be applied. */
     public int pending() {
         synchronized (proposals) {
             return proposals.size();
         }
     }
 
-    /** Applies one entry with everything that was proposed; false where there is nothing. */
+    /** Applies all pending commands as one entry; returns false if there are none. */
     public boolean applyNext() {
         return applyNext(Integer.MAX_VALUE);
     }
 
-    /** Applies one entry with at most so many commands; false where there is nothing. */
+    /** Applies up to {@code maxCommands} pending commands as one entry; returns false if there are none. */
     public boolean applyNext(int maxCommands) {
         synchronized (applyLock) {
             List<Proposal<C, R>> entry = new ArrayList<>();
@@ -167,7 +167,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         }
     }
 
-    /** Applies entry after entry until nothing waits. */
+    /** Applies entries until no command is pending. */
     public void applyAll() {
         boolean more = true;
         while (more) {
@@ -180,7 +180,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         Position position = new Position(index, term, entry.get(0).term(), timeNanos);
         List<Outcome<R, E>> outcomes;
         try {
-            // From the bytes, as a follower would: what isn't encoded isn't replicated.
+            // Decodes from the bytes, as a follower would: a field that isn't encoded isn't replicated.
             List<C> commands = entry.stream()
                     .map(proposal -> spec.machine().decode(proposal.bytes()))
                     .toList();
@@ -210,7 +210,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         }
     }
 
-    /** Leads in the next term. What was proposed before and hasn't been refused is applied in it. */
+    /** Becomes leader in the next term. Commands that are still pending are applied in that term. */
     public void lead() {
         synchronized (applyLock) {
             term++;
@@ -220,7 +220,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         }
     }
 
-    /** Loses leadership; what waits keeps waiting, as in a log, and may be applied in a later term. */
+    /** Loses leadership. Pending commands stay pending, as in a log, and may be applied in a later term. */
     public void stepDown() {
         synchronized (applyLock) {
             synchronized (proposals) {
@@ -231,7 +231,7 @@ public final class LocalGroup<C extends Command, R, E> implements Group<C, R>, A
         }
     }
 
-    /** What waits is lost, as if another leader had overwritten it: its proposers don't learn the outcome. */
+    /** Drops the pending commands as if another leader had overwritten them; their proposers get an unknown outcome. */
     public void dropPending() {
         synchronized (proposals) {
             UnavailableException failure =

@@ -7,7 +7,7 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 
-/** How far a local group has come. */
+/** The persisted applied position of a local group. */
 record LocalPosition(long index, long term, long timeNanos) {
     private static final Bytes KEY = Bytes.utf8("local");
 

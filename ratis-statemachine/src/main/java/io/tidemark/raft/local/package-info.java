@@ -1,4 +1,4 @@
-/** A group of one without Raft: what the modules above test on. */
+/** A single-member group without Raft, used by the tests of higher-level modules. */
 @NullMarked
 package io.tidemark.raft.local;
 

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member as the audit sees it.
+ * Adapts a group member to the {@code Replica} interface that the audit uses.
  *
- * @param log the directory of its segments
+ * @param log the directory of the member's log segments
  */
 record AuditedGroup<C extends Command, R, E>(
         RatisGroup<C, R, E> group, GroupSpec<C, R, E> spec, RatisHost host, GroupTasks tasks, Path log)
@@ -68,8 +68,8 @@ record AuditedGroup<C extends Command, R, E>(
     }
 
     @Override
-    public Map<Integer, ReplicaExtent> holdings(Reads content) {
-        return spec.machine().holdings(content);
+    public Map<Integer, ReplicaExtent> extents(Reads content) {
+        return spec.machine().extents(content);
     }
 
     @Override
@@ -107,7 +107,7 @@ record AuditedGroup<C extends Command, R, E>(
         }
     }
 
-    /** A member with a damaged segment is opened again: {@code LogVerifier} judges the log then. */
+    /** If a segment is corrupt, the member is failed and reopened; {@code LogVerifier} then checks the log. */
     @Override
     public Optional<Segment> checkLogAfter(long index) throws IOException {
         SegmentFile segment = SegmentFile.list(log).stream()
@@ -120,7 +120,7 @@ record AuditedGroup<C extends Command, R, E>(
         long bytes = 0;
         try {
             bytes = Files.size(segment.path());
-            // A segment that was truncated meanwhile has another name.
+            // A segment that was truncated in the meantime has been renamed.
             if (!segment.read(new ArrayList<>()) && Files.exists(segment.path())) {
                 group.failed(new IllegalStateException("the scrub has found damage in " + segment.path()));
                 return Optional.empty();

@@ -6,9 +6,9 @@ import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.storage.Reads;
 import java.util.Map;
 
-/** What a host is told of the cluster around its groups. Any thread. */
+/** The information that a host needs about the cluster beyond its own groups. Thread-safe. */
 public interface ClusterFacts {
-    /** Of a host that is told nothing. */
+    /** For a host without cluster information. */
     ClusterFacts NONE = new ClusterFacts() {
         @Override
         public String clusterId() {
@@ -27,16 +27,19 @@ public interface ClusterFacts {
     /** Whether it is certain that no other node has a member of the group. */
     boolean isOnlyHolder(GroupId group);
 
-    /** The cluster's feature level as far as this node knows; 0 where it doesn't. */
+    /** The cluster's feature level as known to this node; 0 if unknown. */
     default int featureLevel() {
         return 0;
     }
 
-    /** As {@link ReplicatedStateMachine#holdings}, for a group that can't be started. */
-    default Map<Integer, ReplicaExtent> holdings(Reads content) {
+    /** As {@link ReplicatedStateMachine#extents}, for a group that can't be started. */
+    default Map<Integer, ReplicaExtent> extents(Reads content) {
         return Map.of();
     }
 
-    /** A group has committed an entry that only a newer build can apply. If this returns, the group's member stops. */
+    /**
+     * Called when a group has committed an entry that only a newer build can apply. If this returns, the group's member
+     * stops.
+     */
     default void needsNewerBuild(String reason) {}
 }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another member lead a group while this node's disk hangs or is full: a majority can store without it. One that is full
- * itself declines. One thread at a time.
+ * Moves a group's leadership to another member while this node's disk is stalled or full, because a majority can store
+ * entries without this node. A member whose own disk is full declines. Used by one thread at a time.
  */
 final class DiskFailover {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFailover.class);
@@ -27,7 +27,10 @@ final class DiskFailover {
     private final RatisHost host;
     private final DiskStallDetector stall = new DiskStallDetector();
 
-    /** When the others are asked again whether they have room: one that agrees may still lose its election. */
+    /**
+     * Paces repeated requests to the other members while the disk is full: a member that accepts may still lose its
+     * election.
+     */
     private Backoff search = new Backoff();
 
     DiskFailover(GroupId id, String name, RatisHost host) {
@@ -36,8 +39,8 @@ final class DiskFailover {
         this.host = host;
     }
 
-    /** @param division that leads, with an open log */
-    void look(Division division, long nowNanos) {
+    /** @param division must be the leader and have an open log */
+    void check(Division division, long nowNanos) {
         long flushed = division.getRaftLog().getFlushIndex();
         boolean isBehind = flushed < division.getRaftLog().getNextIndex() - 1;
         if (!host.isDiskFull()) {
@@ -53,19 +56,19 @@ final class DiskFailover {
                     name,
                     flushed,
                     successor.peer());
-            letStand(division, List.of(successor));
+            requestCampaign(division, List.of(successor));
         } else if (isSearchDue && !followers.isEmpty()) {
             LOG.info("this node's disk is full, another one may lead group={} name={}", id, name);
-            letStand(division, DiskStallDetector.foremostFirst(followers));
+            requestCampaign(division, DiskStallDetector.foremostFirst(followers));
         }
     }
 
-    /** The first one that agrees. */
-    private void letStand(Division division, List<DiskStallDetector.Follower> candidates) {
+    /** Asks the candidates in order to start an election, until one accepts. */
+    private void requestCampaign(Division division, List<DiskStallDetector.Follower> candidates) {
         host.slow().execute(() -> {
             for (DiskStallDetector.Follower candidate : candidates) {
                 TermIndex last = division.getRaftLog().getTermIndex(candidate.matchIndex());
-                if (last != null && host.calls().letStand(id, candidate.peer(), last)) {
+                if (last != null && host.calls().requestCampaign(id, candidate.peer(), last)) {
                     return;
                 }
             }
@@ -86,7 +89,7 @@ final class DiskFailover {
             return List.of();
         }
         List<DiskStallDetector.Follower> followers = new ArrayList<>();
-        for (int i = 0; i < matches.length; i++) { // Both list the appenders, in one order.
+        for (int i = 0; i < matches.length; i++) { // Both list the appenders in the same order.
             PeerId peer = PeerId.parse(known.get(i).getId().getId().toStringUtf8());
             if (voters.contains(peer)) {
                 followers.add(new DiskStallDetector.Follower(peer, matches[i]));

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes divisions without the second that Ratis takes for it: the thread that writes a log looks only so often whether it
- * should end, and who closes the division waits for it. So it is woken up, once it has nothing to do any more.
+ * Closes Ratis divisions without the usual delay of one second. A log's writer thread checks only once per second
+ * whether it should stop, and closing the division waits for that thread. This class interrupts the thread as soon as
+ * it is idle.
  */
 final class DivisionCloser {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionCloser.class);
@@ -26,14 +27,17 @@ final class DivisionCloser {
     private final List<Worker> workers = new ArrayList<>();
     private volatile boolean isOver;
 
-    /** Ratis' own way to close. */
+    /** The Ratis call that closes the divisions. */
     interface Action {
         void run() throws IOException;
     }
 
-    /** What writes a log. */
+    /** The writer thread of one log. */
     record Worker(BooleanSupplier isOpen, BooleanSupplier hasNoTasks, Thread thread) {
-        /** An interrupted write would close its file, so the order matters: no more tasks come, none is left, it waits. */
+        /**
+         * Interrupting a write would close its file, so the order of the checks matters: no new tasks can arrive, none
+         * is left, and the thread is waiting.
+         */
         void wakeIfDone() {
             if (!isOpen.getAsBoolean()
                     && hasNoTasks.getAsBoolean()
@@ -47,7 +51,7 @@ final class DivisionCloser {
         for (RatisGroup<?, ?, ?> group : groups) {
             Division division = calls.division(group.id());
             Thread thread = group.machine().logThread();
-            // Without one the log may never have been opened, and asking for it would do that.
+            // Without a writer thread the log may never have been opened, and getRaftLog() would open it.
             if (division != null && thread != null) {
                 try {
                     RaftLog log = division.getRaftLog();
@@ -59,7 +63,7 @@ final class DivisionCloser {
         }
     }
 
-    /** Runs the action, and wakes up the logs' threads on another one. */
+    /** Runs the action while a task on the executor wakes the logs' writer threads. */
     void run(Executor executor, Action action) throws IOException {
         executor.execute(this::wakeWorkers);
         try {

@@ -25,7 +25,10 @@ import org.apache.ratis.server.raftlog.segmented.LogEviction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens and closes divisions, which are Ratis' part of the members. One thread at a time for each group. */
+/**
+ * Opens and closes divisions; a division is Ratis' object for one member of a group. Used by one thread at a time per
+ * group.
+ */
 final class Divisions {
     private static final Logger LOG = LoggerFactory.getLogger(Divisions.class);
 
@@ -37,8 +40,8 @@ final class Divisions {
     private final Function<GroupId, Optional<Peer>> onlyHolder;
 
     /**
-     * @param reachable the groups that other nodes' requests are let through to; kept by this class
-     * @param onlyHolder this node, where it is certain that no other one has a member of the group
+     * @param reachable the groups that accept requests from other nodes; maintained by this class
+     * @param onlyHolder returns this node if it is certain that no other node has a member of the group
      */
     Divisions(
             RatisCalls calls,
@@ -56,9 +59,10 @@ final class Divisions {
     }
 
     /**
-     * Before each opening of the log: what is read from it counts as durable from then on.
+     * Verifies the log. Must be called before each opening, because entries read from the log count as durable from
+     * then on.
      *
-     * @param content all of it durable
+     * @param content must be fully durable
      */
     Examined examine(GroupId id, Reads content) throws IOException {
         AppliedPosition applied = AppliedPosition.read(content);
@@ -72,10 +76,11 @@ final class Divisions {
     }
 
     /**
-     * What a log is opened with.
+     * The information needed to open a log.
      *
-     * @param members to start with; none where Ratis finds them in its files, or hears them from a leader
-     * @param needsSnapshot the member has joined and holds nothing: only the founders know what the group's log began with
+     * @param members the configuration to start with; empty if Ratis finds it in its files or learns it from a leader
+     * @param needsSnapshot whether the member has joined a running group and is still empty; only the initial members
+     *     have the state that precedes the log
      */
     record Examined(List<Peer> members, LogEndMarker end, boolean needsSnapshot) {}
 
@@ -101,7 +106,7 @@ final class Divisions {
             lastIndex =
                     new LogVerifier(files.log(id), applied.index(), applied.groupNumber(), disk).examine(distrusted);
         } catch (IOException e) {
-            files.distrustLog(id); // After a sync that has failed, the next one succeeds and writes nothing.
+            files.distrustLog(id); // After a failed fsync, the next one succeeds without writing anything.
             files.keepDistrust(id);
             throw e;
         }
@@ -111,7 +116,7 @@ final class Divisions {
         return lastIndex;
     }
 
-    /** Ratis reads the log and the content now. */
+    /** Opens the division. Ratis reads the log and the content during this call. */
     void open(RatisGroup<?, ?, ?> group, Examined log) throws IOException {
         files.unlock(group.id());
         group.watchLog(new SegmentDirectorySync(files.log(group.id()), disk, () -> calls.division(group.id())), log);
@@ -122,16 +127,16 @@ final class Divisions {
         }
         reachable.add(group.id());
         if (group.isOnlyVoter()) {
-            calls.stand(group.id()); // The only voter needn't wait for a leader.
+            calls.campaign(group.id()); // The only voter needn't wait for a leader.
         }
     }
 
-    /** From now on the member answers no other node: what it has in memory isn't to be trusted. */
+    /** Stops the member from answering other nodes, because its in-memory state can't be trusted. */
     void cutOff(GroupId id) {
         reachable.remove(id);
     }
 
-    /** Does nothing where none is open. */
+    /** Does nothing if no division is open. */
     void close(RatisGroup<?, ?, ?> group) throws IOException {
         GroupId id = group.id();
         cutOff(id);

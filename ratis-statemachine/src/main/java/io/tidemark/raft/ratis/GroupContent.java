@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * What a member holds of its group, to be compared with what the others hold at the same index.
+ * A summary of a member's content, for comparison with the other members at the same index.
  *
  * @param checksum over all rows of all tables, in order
  */

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Brings what this node measures of time to its clock and its timeouts. Any thread.
+ * Feeds this node's time measurements into its cluster clock and its election timeout. Thread-safe.
  *
  * @param groups the members that run on this node; only read here
  */
 record HostTiming(Map<GroupId, RatisGroup<?, ?, ?>> groups, ClusterClock clock, ElectionTimeout elections, Disk disk)
         implements Timing {
-    /** Syncs a directory, and notes how long that takes. */
+    /** Fsyncs a directory and records the duration. */
     void sync(Path directory) throws IOException {
         long beganNanos = System.nanoTime();
         disk.sync(directory);

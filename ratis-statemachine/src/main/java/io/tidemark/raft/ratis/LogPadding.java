@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets erased messages out of the logs. Ratis purges only whole segments that are finished, keeps the last entries, and has no call
- * that finishes a segment. So the leader appends entries of zeros until each replica can purge all before them. One thread.
+ * Pushes erased messages out of the Raft logs. Ratis purges only whole, closed segments, preserves the last entries,
+ * and has no API to close a segment. The leader therefore appends entries of zeros until every replica can purge
+ * everything before them. Used by one thread.
  */
 final class LogPadding {
     private static final Logger LOG = LoggerFactory.getLogger(LogPadding.class);
 
-    /** Older builds take an entry without commands for the beginning of a comparison. */
+    /** Older builds interpret an entry without commands as the start of a replica comparison. */
     private static final int FEATURE_LEVEL = 7;
 
     private static final int LARGE_BYTES = 256 << 10;
@@ -29,11 +30,11 @@ final class LogPadding {
     private static final int SMALL_ENTRIES = RatisSettings.PRESERVED_ENTRIES + 1;
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The groups that were padded within the pause. */
+    /** The groups that were padded within the last {@code PAUSE_NANOS}. */
     private final Map<GroupId, Long> paddedAtNanos = new HashMap<>();
 
-    /** Pads the log of one group, if any needs it. */
-    void look(Collection<RatisGroup<?, ?, ?>> groups, long nowNanos) {
+    /** Pads the log of at most one group that needs it. */
+    void check(Collection<RatisGroup<?, ?, ?>> groups, long nowNanos) {
         paddedAtNanos.values().removeIf(at -> nowNanos - at > PAUSE_NANOS);
         for (RatisGroup<?, ?, ?> group : groups) {
             LastErasure erased = group.machine().erased();

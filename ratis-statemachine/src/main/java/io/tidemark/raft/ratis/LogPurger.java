@@ -25,37 +25,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Purges logs. What is durable here could go at once, but a member that was away catches up from the others' logs: so they
- * are kept for it, on all nodes, because each of them may lead when it is back. What is kept on a node for others has a
- * common bound, which follows the free space of its disk and the memory that a log's index takes. Beyond it, the largest log
- * is no longer kept for the member that lacks most of it; that one fetches content instead.
+ * Purges the Raft logs. Entries that are durable in the local store could be purged immediately, but a member that was
+ * offline catches up from the other members' logs. Every node therefore retains entries for that member, because any of
+ * them may be the leader when it returns.
+ *
+ * <p>The entries retained on a node share one limit, derived from the free disk space and from the memory that the log
+ * index uses. Above the limit, the largest log is no longer retained for its most lagging member, which then needs a
+ * snapshot.
  */
 final class LogPurger {
     private static final Logger LOG = LoggerFactory.getLogger(LogPurger.class);
 
     private static final long KEPT_BYTES_MAX = 4L << 30;
 
-    /** What Ratis holds in memory of each entry of a log, cached or not. */
+    /** The memory that Ratis uses per log entry, whether or not the entry is cached. */
     private static final int ENTRY_INDEX_BYTES = 160;
 
     /**
-     * What may be kept on this node in all.
+     * The total that this node may retain.
      *
      * @param bytes on disk
      */
     record Limits(long bytes, long entries) {
-        /** For members that are away. */
+        /** The limits for members that are offline. */
         static Limits away(long diskBytes, long heapBytes) {
             return new Limits(Math.min(KEPT_BYTES_MAX, diskBytes / 8), heapBytes / 16 / ENTRY_INDEX_BYTES);
         }
 
-        /** For members that are being filled now, and go on from the log when they are done. */
+        /** The limits for members that are receiving a snapshot and will continue from the log afterwards. */
         static Limits filling(long diskBytes, long heapBytes) {
             return new Limits(diskBytes / 2, heapBytes / 8 / ENTRY_INDEX_BYTES);
         }
     }
 
-    /** Entries and bytes of segments, all of whose entries this node doesn't need itself. */
+    /** The total size of segments that hold no entry that this node itself needs. */
     record Size(long bytes, long entries) {
         static final Size NOTHING = new Size(0, 0);
 
@@ -92,23 +95,26 @@ final class LogPurger {
         this.freeBytes = freeBytes;
     }
 
-    /** Purges what may go by now. Reads the names of the logs that are kept for others. */
+    /**
+     * Purges all entries that are no longer needed. Lists the segment files of logs that are retained for other
+     * members.
+     */
     synchronized void purge() {
         logs.keySet().retainAll(groups.keySet());
         Map<LogRetention, Division> open = new HashMap<>();
         for (RatisGroup<?, ?, ?> group : groups.values()) {
-            // Ratis would open the log of a division that has none yet.
+            // Ratis would open the log of a division that hasn't opened it yet.
             Division division = group.machine().logThread() == null ? null : calls.division(group.id());
             if (division != null) {
                 LogRetention log = logs.computeIfAbsent(group.id(), id -> new LogRetention(() -> segments(id)));
                 Map<String, Long> held = held(division);
-                boolean isDone = log.look(new LogRetention.State(
+                boolean isDone = log.check(new LogRetention.State(
                         division.getRaftLog().getStartIndex(),
                         group.machine().durable().index(),
                         held,
-                        donor.givenUpTo(group.id())));
+                        donor.oldestSnapshotIndex(group.id())));
                 if (isDone && division.getInfo().isLeader()) {
-                    // Followers learn from the leader's next entry how far the others are, or from a heartbeat.
+                    // Followers learn the other members' progress from the leader's next entry or heartbeat.
                     held.keySet().forEach(member -> calls.askForHeartbeat(group.id(), RaftPeerId.valueOf(member)));
                 }
                 open.put(log, division);
@@ -141,12 +147,12 @@ final class LogPurger {
         bound(open, Limits.filling(disk, heap), LogRetention::giveUpFilling);
     }
 
-    interface Giving {
-        /** False where there is nothing of that kind to give up. */
+    interface RetentionRelease {
+        /** Stops retaining the log for some members; returns false if there are no such members. */
         boolean up(LogRetention log);
     }
 
-    static void bound(List<LogRetention> open, Limits limits, Giving give) {
+    static void bound(List<LogRetention> open, Limits limits, RetentionRelease give) {
         List<LogRetention> candidates = new ArrayList<>(open);
         while (total(open).exceeds(limits)) {
             Optional<LogRetention> largest = candidates.stream()
@@ -165,7 +171,7 @@ final class LogPurger {
         return logs.stream().map(LogRetention::kept).reduce(Size.NOTHING, Size::plus);
     }
 
-    /** The last entry that each other member is known to have committed; -1 where nothing is known. */
+    /** The last index that each other member is known to have committed; -1 if unknown. */
     private static Map<String, Long> held(Division division) {
         Map<String, Long> held = new TreeMap<>();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {

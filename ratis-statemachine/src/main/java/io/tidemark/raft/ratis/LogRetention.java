@@ -7,40 +7,45 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Up to where one group's log may be purged, while other members of the group lack a part of it. One thread at a time. */
+/**
+ * Decides how far one group's log may be purged while other members still need part of it. Used by one thread at a
+ * time.
+ */
 final class LogRetention {
-    /** A finished file of the log: its first and its last entry, and its size. */
+    /** A closed segment file: its first and last index, and its size. */
     record Segment(long start, long end, long bytes) {}
 
     /**
-     * How things are.
+     * The current state of the log and the members.
      *
-     * @param start the log's first entry
-     * @param durable the last entry that this node's store holds durably
-     * @param held the last entry that each other member is known to hold; -1 where nothing is known
-     * @param filling the last entry that a member will hold which is being filled; {@link Long#MAX_VALUE} for none
+     * @param start the log's first index
+     * @param durable the last index that is durable in this node's store
+     * @param held the last index that each other member is known to hold; -1 if unknown
+     * @param filling the index of a snapshot that a member is receiving; {@link Long#MAX_VALUE} if there is none
      */
     record State(long start, long durable, Map<String, Long> held, long filling) {}
 
     private final Supplier<List<Segment>> files;
 
-    /** Members that lack more than can be kept. They count again once the log reaches them. */
+    /** Members that lag by more than can be retained. They count again once they can continue from the log. */
     private final Set<String> givenUp = new HashSet<>();
 
     private State state = new State(0, -1, Map.of(), Long.MAX_VALUE);
 
-    /** Up to there nothing is kept for members that are being filled. */
+    /** The log isn't retained for snapshot transfers up to this index. */
     private long fillingGivenUp = -1;
 
     private List<Segment> segments = List.of();
 
-    /** @param files asked for where the log is kept for others */
+    /** @param files lists the closed segments; called only while the log is retained for other members */
     LogRetention(Supplier<List<Segment>> files) {
         this.files = files;
     }
 
-    /** Whether the log was kept for others until now, and nobody lacks anything any more. */
-    boolean look(State now) {
+    /**
+     * Updates the state. Returns true if the log was retained for other members until now and no longer needs to be.
+     */
+    boolean check(State now) {
         boolean same = now.equals(state);
         boolean was = isKept();
         state = now;
@@ -60,12 +65,15 @@ final class LogRetention {
         return Math.min(farthest(), filling()) < state.durable();
     }
 
-    /** The last entry that may go: before the last one that a member holds, which the next one is appended behind. */
+    /**
+     * The last index that may be purged. A member's last entry is kept, because the next append refers to it as the
+     * previous entry.
+     */
     long purgeIndex() {
         return Math.min(state.durable(), Math.min(farthest(), filling())) - 1;
     }
 
-    /** The last entry of the member that lacks most, of those that the log is kept for. */
+    /** The last index of the most lagging member for which the log is retained. */
     private long farthest() {
         return state.held().entrySet().stream()
                 .filter(member -> isKeptFor(member.getKey(), member.getValue()))
@@ -82,7 +90,7 @@ final class LogRetention {
         return state.filling() <= fillingGivenUp ? Long.MAX_VALUE : state.filling();
     }
 
-    /** What would go if nobody else lacked anything. */
+    /** The size of the segments that are retained only for other members. */
     Size kept() {
         long purged = purgeIndex();
         Size kept = Size.NOTHING;
@@ -94,7 +102,7 @@ final class LogRetention {
         return kept;
     }
 
-    /** Keeps nothing more for the member that lacks most; false where none lacks anything. */
+    /** Stops retaining the log for the most lagging member; returns false if no member lags. */
     boolean giveUpFarthest() {
         long index = farthest();
         if (index >= state.durable()) {
@@ -108,7 +116,7 @@ final class LogRetention {
         return true;
     }
 
-    /** Keeps nothing more for the members that are being filled now; false where there are none. */
+    /** Stops retaining the log for the snapshot transfers in progress; returns false if there are none. */
     boolean giveUpFilling() {
         if (filling() >= state.durable()) {
             return false;

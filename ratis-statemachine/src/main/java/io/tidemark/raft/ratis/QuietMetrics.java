@@ -15,8 +15,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Counts nothing: Ratis would keep some sixty meters per group. Found by Ratis through the service loader, hence
- * public.
+ * A metrics registry that collects nothing; Ratis would otherwise keep about sixty metrics per group. Public because
+ * Ratis finds it through the service loader.
  */
 public final class QuietMetrics extends MetricRegistries {
     @Override

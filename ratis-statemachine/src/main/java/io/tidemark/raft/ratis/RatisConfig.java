@@ -9,14 +9,14 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where and as whom a node takes part in groups.
+ * The configuration of a {@code RatisHost}: the node's identity, directory and network settings.
  *
- * @param directory holds the logs; on the same file system as the store
- * @param port 0: one is drawn at the first start and kept
+ * @param directory holds the logs; must be on the same file system as the store
+ * @param port if 0, a free port is chosen at the first start and reused afterwards
  * @param advertisedHost the name under which other nodes reach this one
- * @param secret what the nodes of the cluster prove to each other
- * @param tls encrypts what nodes say to each other, and checks certificates on both sides; null: in the clear
- * @param tables all tables of the store: what an install carries
+ * @param secret authenticates the cluster's nodes to each other
+ * @param tls encrypts the traffic between nodes and checks certificates on both sides; null for plaintext
+ * @param tables all tables of the store; a snapshot transfers these
  */
 public record RatisConfig(
         Path directory,
@@ -32,7 +32,7 @@ public record RatisConfig(
         tables = List.copyOf(tables);
     }
 
-    /** Of a host that is told nothing of its cluster. */
+    /** For a host without cluster information. */
     public RatisConfig(
             Path directory,
             PeerId self,

@@ -62,17 +62,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One group's member on this node. */
+/** This node's member of one group, implemented on a Ratis division. */
 final class RatisGroup<C extends Command, R, E>
-        implements Group<C, R>, ProposalQueue.Log<C, R>, ReadIndex.Electorate, GroupStateMachine.Events {
+        implements Group<C, R>, ProposalQueue.Log<C, R>, ReadIndex.Quorum, GroupStateMachine.Events {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroup.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final long BYTES_IN_FLIGHT_MAX = 10 << 20;
 
-    /** Before a round that has proven nothing is repeated, or asks those that it had spared. */
+    /** The delay before an inconclusive read index round is repeated or extended to the voters that it skipped. */
     private static final long ROUND_PAUSE_MILLIS = 20;
 
-    /** For so long, a founder that is late gets the log from its start; later it gets a snapshot. */
+    /**
+     * For this long after bootstrap, a late initial member receives the log from its start; afterwards it receives a
+     * snapshot.
+     */
     private static final long FOUNDING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final GroupSpec<C, R, E> spec;
@@ -82,7 +85,7 @@ final class RatisGroup<C extends Command, R, E>
     private final ReadIndex rounds = new ReadIndex(this);
     private volatile ReplicaState state = ReplicaState.RUNNING;
     private final Backoff retry = new Backoff();
-    private final CatchUpState backlog = new CatchUpState();
+    private final CatchUpState catchUp = new CatchUpState();
     private final MemberHealth health = new MemberHealth(System.nanoTime());
     private final MemberStatuses statuses = new MemberStatuses();
     private final LeaderProof leaderProof = new LeaderProof();
@@ -103,13 +106,13 @@ final class RatisGroup<C extends Command, R, E>
     private volatile boolean knowsTheTime;
     private volatile long beganEmptyUntilNanos = System.nanoTime();
 
-    /** What the listener was told last; guarded by the machine's lock. */
+    /** The leadership last reported to the listener; guarded by the state machine's lock. */
     private volatile Leadership told = new Leadership(Role.FOLLOWER, -1, null);
 
-    /** The timestamp of this member's last entry; used by the queue's one builder of entries. */
+    /** The timestamp of this member's last entry; used only by the one thread that is building the queue's entries. */
     private long lastStampNanos;
 
-    /** When that was, by the monotonic clock, or else when this member began to lead. */
+    /** The monotonic time of the last timestamp, or of the start of this member's leadership if that is later. */
     private volatile long stampedAtNanos;
 
     RatisGroup(GroupSpec<C, R, E> spec, RatisHost host, GroupStore store) {
@@ -119,7 +122,7 @@ final class RatisGroup<C extends Command, R, E>
         machine = new GroupStateMachine<>(spec, store, this);
         diskWatch = new DiskFailover(spec.id(), spec.name(), host);
         queue = new ProposalQueue<>(
-                this, new ByteBudget(BYTES_IN_FLIGHT_MAX, host.budget()), host.pace(), host.quick());
+                this, new ByteBudget(BYTES_IN_FLIGHT_MAX, host.budget()), host.limiter(), host.quick());
         audit = host.audit(this, spec);
     }
 
@@ -176,13 +179,19 @@ final class RatisGroup<C extends Command, R, E>
         return queue.propose(Command.stamped(command, featureLevel()));
     }
 
-    /** On the leader: each replica compares its content with the others' at this entry. Nobody waits for it. */
+    /**
+     * On the leader: appends an entry at which each replica compares its content with the others'. Doesn't wait for the
+     * result.
+     */
     void proposeEmptyEntry() {
         EntryHeader header = header(machine.applied().timeNanos());
         append(new ProposedEntry<>(header, List.of(), (entry, failure) -> {}));
     }
 
-    /** On the leader: an entry whose header has these fields as well. Completes on a thread that may propose. */
+    /**
+     * On the leader: appends an entry with no commands and these additional header fields. The future completes on a
+     * thread that may propose.
+     */
     CompletableFuture<Void> proposeWithoutCommands(EntryHeader fields) {
         EntryHeader header = header(machine.applied().timeNanos()).toBuilder()
                 .mergeFrom(fields)
@@ -245,7 +254,7 @@ final class RatisGroup<C extends Command, R, E>
         return known.sets();
     }
 
-    /** @param configuration that they come from: it never changes, another one takes its place */
+    /** @param configuration the source of the sets; it is immutable, so a change replaces the instance */
     private record Voters(RaftConfiguration configuration, List<Set<PeerId>> sets) {}
 
     private static Set<PeerId> ids(Collection<RaftPeer> peers) {
@@ -283,7 +292,7 @@ final class RatisGroup<C extends Command, R, E>
         return new CorruptionReportingView(store.view(), this::failed);
     }
 
-    /** True if this member is the group's only voter. */
+    /** Whether this member is the group's only voter. */
     boolean isOnlyVoter() {
         Division current = division();
         if (current == null) {
@@ -302,7 +311,7 @@ final class RatisGroup<C extends Command, R, E>
     public ProposedEntry<C, R> entry(
             List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended) {
         AppliedPosition applied = machine.applied();
-        // A log whose time is ahead of the clock goes on at half speed, so that the clock catches up.
+        // If the log time is ahead of the clock, it advances at half speed until the clock catches up.
         long nowNanos = System.nanoTime();
         long slowNanos = Math.max(lastStampNanos, applied.timeNanos()) + (nowNanos - stampedAtNanos) / 2;
         lastStampNanos = Math.max(slowNanos, host.nowNanos());
@@ -346,8 +355,8 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     /**
-     * The division once it can be asked: it has neither role nor log before. Its life cycle doesn't tell: members that are
-     * being filled, and listeners for ever, are still starting by that.
+     * The division once it has a role and a log; null before that. Its life cycle state can't be used for this: Ratis
+     * reports STARTING for members that are receiving a snapshot, and permanently for listeners.
      */
     private @Nullable Division begun() {
         Division current = division();
@@ -365,13 +374,13 @@ final class RatisGroup<C extends Command, R, E>
                 now, leaderSinceNanos, commitIndex(), machine.applied().index(), members);
     }
 
-    /** Empty where this member doesn't lead, and while a change is under way. */
+    /** Empty if this member isn't the leader, and during a membership change. */
     Optional<List<Peer>> committedMembers() {
         Division current = division();
         if (current == null || !leadership().isLeader()) {
             return Optional.empty();
         }
-        long committedIndex = commitIndex(); // before the configuration, which may be taken back meanwhile
+        long committedIndex = commitIndex(); // Read before the configuration, which may be rolled back in the meantime.
         RaftConfiguration configuration = current.getRaftConf();
         boolean committed = configuration.getLogEntryIndex() <= committedIndex
                 && configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
@@ -393,7 +402,7 @@ final class RatisGroup<C extends Command, R, E>
         review();
     }
 
-    /** A member that was elected before the time was known may lead now. */
+    /** A member that was elected before the cluster time was known may start leading now. */
     void reviewIfElected() {
         if (told.role() != Role.LEADER && leadership().isLeader()) {
             later(this::review);
@@ -405,7 +414,7 @@ final class RatisGroup<C extends Command, R, E>
         later(this::review);
     }
 
-    /** Tells the listener what has become of the leadership, and the queue. */
+    /** Reports a leadership change to the listener, the snapshot receiver and the queues. */
     private void review() {
         synchronized (machine.lock()) {
             Leadership now = leadership();
@@ -436,10 +445,11 @@ final class RatisGroup<C extends Command, R, E>
     }
 
     /**
-     * Ratis (3.3.0) lets a new member stand and vote once the leader tells it that it has caught up; a leader never
-     * tells one that was added as a listener and promoted later (it marks those that are voters when staging ends).
-     * Such a member would be counted, and yet answer no candidate, until that leader is gone: and then it's needed.
-     * A division that is opened with a configuration that names it begins at once, also as a listener.
+     * Works around a Ratis 3.3.0 problem. A new member may campaign and vote only after the leader tells it that it has
+     * caught up. The leader never tells a member that was added as a listener and promoted later, because it marks only
+     * those that are voters when staging ends. Such a member counts towards the quorum but answers no candidate until
+     * that leader is gone, which is when its vote is needed. The division is therefore reopened: one that opens with a
+     * configuration that includes it starts immediately, even as a listener.
      */
     @Override
     public void membersChanged() {
@@ -468,7 +478,7 @@ final class RatisGroup<C extends Command, R, E>
             host.recovery().logFailed(this);
         }
         if (!state.hasFailed()) {
-            host.recovery().failed(this, cause); // Before anybody finds the member down, and opens it again.
+            host.recovery().failed(this, cause); // Before another thread sees the member as down and reopens it.
             on(Event.FAILURE);
             LOG.error("replica stopped group={} name={}", id(), name(), cause);
             later(() -> {
@@ -480,7 +490,7 @@ final class RatisGroup<C extends Command, R, E>
         }
     }
 
-    /** This member has just founded its group, without a seed. */
+    /** Records that this member has just bootstrapped its group without a seed. */
     void foundedEmpty() {
         beganEmptyUntilNanos = System.nanoTime() + FOUNDING_NANOS;
     }
@@ -490,12 +500,15 @@ final class RatisGroup<C extends Command, R, E>
         return System.nanoTime() - beganEmptyUntilNanos < 0;
     }
 
-    /** Whether the member lacks the state that its group's log began with: it takes no entries and has no vote. */
+    /**
+     * Whether the member lacks the state that precedes its group's log. Such a member accepts no entries and doesn't
+     * vote.
+     */
     boolean needsSnapshot() {
         return joinedEmpty && machine.applied().index() < 0;
     }
 
-    /** Before each opening of the log. */
+    /** Called before each opening of the log. */
     void watchLog(SegmentDirectorySync names, Divisions.Examined log) {
         segmentNames = names;
         logEnd = log.end();
@@ -507,13 +520,13 @@ final class RatisGroup<C extends Command, R, E>
         Objects.requireNonNull(segmentNames).keep();
     }
 
-    /** Whether the log was shorter when it was opened than it had been. */
+    /** Whether the log was shorter at opening than it had been before. */
     boolean hasLostLogEnd() {
         LogEndMarker end = logEnd;
         return end != null && end.isLost();
     }
 
-    /** May wait for the disk. */
+    /** May block on disk I/O. */
     void noteLogEnd() {
         LogEndMarker end = logEnd;
         if (end != null) {
@@ -521,17 +534,17 @@ final class RatisGroup<C extends Command, R, E>
         }
     }
 
-    /** Has another member lead where this node's disk hangs or is full. One thread at a time. */
+    /** Moves leadership to another member if this node's disk is stalled or full. Called by one thread at a time. */
     void watchDisk(long nowNanos) {
         Division current = begun();
         if (current != null
                 && current.getInfo().isLeader()
                 && current.getRaftLog().isOpened()) {
-            diskWatch.look(current, nowNanos);
+            diskWatch.check(current, nowNanos);
         }
     }
 
-    /** When this member, being down, is opened again. */
+    /** The backoff for reopening this member while it is down. */
     Backoff retry() {
         return retry;
     }
@@ -540,21 +553,21 @@ final class RatisGroup<C extends Command, R, E>
         return leadership().role() == Role.DOWN;
     }
 
-    /** Whether the member has stopped for an error, and hasn't caught up since. */
+    /** Whether the member has stopped because of an error and hasn't caught up since. */
     boolean hasFailed() {
-        return state.hasFailed() || (backlog.hasEverFailed() && !hasCaughtUp());
+        return state.hasFailed() || (catchUp.hasEverFailed() && !hasCaughtUp());
     }
 
     boolean hasCaughtUp() {
-        return backlog.isCleared(leadership(), machine.applied(), leaderCommit());
+        return catchUp.hasCaughtUp(leadership(), machine.applied(), leaderCommit());
     }
 
     /** Called about once a second. */
     void tick() {
         if (!hasCaughtUp()) {
-            backlog.tick(leaderCommit());
+            catchUp.tick(leaderCommit());
         }
-        status(); // It notes who has made progress.
+        status(); // Called for its side effect: it records which members have made progress.
         reviewIfElected();
     }
 
@@ -562,11 +575,11 @@ final class RatisGroup<C extends Command, R, E>
         return raftTrouble().or(audit::trouble);
     }
 
-    /** Present if the member has had no leader, or has taken no entries, for some seconds. */
+    /** Present if the member has had no leader, or has accepted no entries, for several seconds. */
     Optional<String> raftTrouble() {
         MemberHealth.Sample sample = new MemberHealth.Sample(
                 leadership().isLeader(),
-                machine.member().heardLeaderAtNanos(),
+                machine.member().leaderContactAtNanos(),
                 machine.applied().index(),
                 leaderCommit());
         return health.trouble(sample, host.timing().electionMillis(), System.nanoTime());
@@ -576,15 +589,15 @@ final class RatisGroup<C extends Command, R, E>
         return leaderProof;
     }
 
-    CatchUpState backlog() {
-        return backlog;
+    CatchUpState catchUp() {
+        return catchUp;
     }
 
     private long leaderCommit() {
         return machine.member().leaderCommit();
     }
 
-    /** The member is closed: what waits is refused. */
+    /** Marks the member as stopped and rejects its pending proposals and reads. */
     void stop() {
         on(Event.STOP);
         host.audit().remove(audit);
@@ -596,7 +609,7 @@ final class RatisGroup<C extends Command, R, E>
         pump();
     }
 
-    /** A new state machine for a division that is opened again. */
+    /** Creates a new state machine for a division that is being reopened. */
     void renew() {
         division = null;
         on(Event.REOPEN);
@@ -627,7 +640,7 @@ final class RatisGroup<C extends Command, R, E>
             current = new SnapshotReceiver(this, host.fetching());
             fetch = current;
         }
-        return current.ask(leader, firstInLog.getIndex());
+        return current.requestInstall(leader, firstInLog.getIndex());
     }
 
     @Override
@@ -636,15 +649,17 @@ final class RatisGroup<C extends Command, R, E>
         fetch = null;
     }
 
-    /** Only a division that is closed and opened again goes on. */
+    /** Whether the division must be closed and reopened to make progress. */
     boolean isStuck() {
         return state == ReplicaState.HELD_BACK || isInstallForgotten();
     }
 
-    /** The content was switched, and the leader that asked for it is gone before Ratis took notice. */
+    /**
+     * Whether a snapshot was installed, but the leader that requested it was gone before Ratis learned of the install.
+     */
     private boolean isInstallForgotten() {
         SnapshotReceiver running = fetch;
-        return running != null && running.isForgotten();
+        return running != null && running.isInstallUnreported();
     }
 
     private synchronized void on(Event event) {

@@ -65,12 +65,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs groups on one Ratis server.
+ * Runs all of a node's Raft groups on one Ratis server.
  *
- * <p>Ratis opens every group directory that it finds in its storage directory when it is built; but what a group
- * replicates is known only when somebody calls {@link #start}. So it is built on an empty directory, and its storage
- * directory is set to the real one afterwards: it reads that property again for each group that is added. Thereby each
- * group's log is also examined before Ratis sees it, and one that is damaged keeps no other from starting.
+ * <p>When a Ratis server is built, it opens every group directory in its storage directory, but a group's state machine
+ * is known only when {@link #start} is called. The server is therefore built on an empty directory, and the storage
+ * directory is set to the real one afterwards; Ratis rereads that property for each added group. As a result, each
+ * group's log is also verified before Ratis sees it, and a corrupt log doesn't keep other groups from starting.
  */
 public final class RatisHost implements GroupHost {
     private static final Logger LOG = LoggerFactory.getLogger(RatisHost.class);
@@ -80,13 +80,16 @@ public final class RatisHost implements GroupHost {
     private static final long SLOW_END_SECONDS = 5;
     private static final long DISK_WATCH_MILLIS = 250;
 
-    /** A snapshot of a running node is recognised as an older copy if the node ran so long behind it. */
+    /**
+     * A disk snapshot of a running node is detected as a stale copy if the node kept running this long after it was
+     * taken.
+     */
     private static final long PROGRESS_SECONDS = 5;
 
-    /** Under way at once, of all groups; more of them only wait for a processor. */
+    /** Limits the entries in flight across all groups; additional entries would only wait for a processor. */
     private static final int ENTRIES_PER_PROCESSOR = 2;
 
-    /** How long an entry of a group without a majority may hold up others. */
+    /** How long an entry of a group without a quorum may delay other groups. */
     private static final long TIMEOUT_MILLIS = 100;
 
     private final RatisConfig config;
@@ -96,14 +99,14 @@ public final class RatisHost implements GroupHost {
     private final GroupFiles files;
     private final Audit audit;
     private final SnapshotSender donor;
-    private final SnapshotReceiver.Surroundings fetching;
+    private final SnapshotReceiver.Dependencies fetching;
     private final DiskReserve reserve;
-    private final StaleDirectoryDetector runs;
+    private final StaleDirectoryDetector staleDetector;
     private final VotePolicy votes;
     private final StoreFailureDetector storeWatch;
     private final CompletableFuture<Void> storeLost = new CompletableFuture<>();
     private final ByteBudget budget = new ByteBudget(BYTES_IN_FLIGHT_MAX, null);
-    private final InflightLimiter pace = new InflightLimiter(
+    private final InflightLimiter limiter = new InflightLimiter(
             Math.max(
                     ProposalQueue.ENTRIES_IN_FLIGHT_MAX,
                     ENTRIES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors()),
@@ -111,10 +114,10 @@ public final class RatisHost implements GroupHost {
             System::nanoTime);
     private final Map<GroupId, RatisGroup<?, ?, ?>> groups = new ConcurrentHashMap<>();
 
-    /** Groups of which this node holds anything, be it a log, a note or content. */
+    /** Groups that have any data on this node: a log, a marker file or content. */
     private final Set<GroupId> held = ConcurrentHashMap.newKeySet();
 
-    /** Groups whose content may be newer than what the store holds durably. */
+    /** Groups whose content may include writes that aren't durable yet. */
     private final Set<GroupId> opened = ConcurrentHashMap.newKeySet();
 
     /** Groups whose last start has failed. */
@@ -124,7 +127,7 @@ public final class RatisHost implements GroupHost {
             Executors.newFixedThreadPool(QUICK_THREADS, DaemonThreads.numbered("raft-quick"));
     private final ExecutorService slow = Executors.newCachedThreadPool(DaemonThreads.numbered("raft-slow"));
 
-    /** Two threads: one may wait for the disk while the other one watches it. */
+    /** Two threads, so that one can monitor the disk while the other is blocked on it. */
     private final ScheduledExecutorService upkeep =
             Executors.newScheduledThreadPool(2, DaemonThreads.numbered("raft-upkeep"));
 
@@ -163,13 +166,14 @@ public final class RatisHost implements GroupHost {
                 config.directory().resolve("evidence"),
                 transfer,
                 config.cluster()::featureLevel);
-        donor = new SnapshotSender(this::view, audit::answer, config.cluster()::holdings, tables, slow);
-        fetching = new SnapshotReceiver.Surroundings(
-                config.self(), store, tables, config.cluster()::holdings, transfer, slow, tasks);
+        donor = new SnapshotSender(this::view, audit::answer, config.cluster()::extents, tables, slow);
+        fetching = new SnapshotReceiver.Dependencies(
+                config.self(), store, tables, config.cluster()::extents, transfer, slow, tasks);
         reserve = new DiskReserve(config.directory(), disk);
         storeWatch = new StoreFailureDetector(store, config.directory(), disk, reserve);
-        runs = new StaleDirectoryDetector(config.directory(), config.self(), config.cluster()::clusterId, slow);
-        votes = new VotePolicy(groups, files, timing, reserve, runs, config.cluster());
+        staleDetector =
+                new StaleDirectoryDetector(config.directory(), config.self(), config.cluster()::clusterId, slow);
+        votes = new VotePolicy(groups, files, timing, reserve, staleDetector, config.cluster());
         int port = config.port() != 0 ? config.port() : files.portDrawn();
         RaftProperties properties = RatisSettings.create();
         RatisSettings.storage(properties, files.scan());
@@ -183,7 +187,7 @@ public final class RatisHost implements GroupHost {
                 reachable::contains,
                 slow,
                 votes,
-                runs,
+                staleDetector,
                 timing);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
@@ -206,18 +210,18 @@ public final class RatisHost implements GroupHost {
         upkeep.scheduleWithFixedDelay(guarded(this::upkeep), 1, 1, TimeUnit.SECONDS);
         upkeep.scheduleWithFixedDelay(
                 guarded(this::watchDisks), DISK_WATCH_MILLIS, DISK_WATCH_MILLIS, TimeUnit.MILLISECONDS);
-        upkeep.scheduleWithFixedDelay(guarded(pace::tick), TIMEOUT_MILLIS, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        upkeep.scheduleWithFixedDelay(guarded(limiter::tick), TIMEOUT_MILLIS, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         upkeep.scheduleWithFixedDelay(
                 guarded(() -> slow.execute(this::advanceRun)), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
         audit.start();
-        LOG.info("raft listens peer={} address={}", config.self(), address);
+        LOG.info("raft listener started peer={} address={}", config.self(), address);
     }
 
     /**
-     * Starts the server, without any group.
+     * Starts the server with no groups.
      *
-     * @param wallClockNanos since the epoch: see {@link #nowNanos}
-     * @param transfer asked for when a member has to be filled from another one
+     * @param wallClockNanos epoch nanoseconds: see {@link #nowNanos}
+     * @param transfer called when a member needs a snapshot from another member
      */
     public static RatisHost open(
             RatisConfig config, Store store, LongSupplier wallClockNanos, Supplier<SnapshotTransport> transfer) {
@@ -225,8 +229,8 @@ public final class RatisHost implements GroupHost {
     }
 
     /**
-     * Notes durably that the content of all groups with a log in the directory is lost: none of them starts again until it
-     * has been repaired. Called while no host runs there.
+     * Durably marks the content of every group with a log in the directory as lost, so that none of them starts until
+     * it is repaired. No host may be running on the directory.
      */
     public static void condemnAll(Path directory, String reason) throws IOException {
         GroupFiles files = new GroupFiles(directory);
@@ -260,7 +264,7 @@ public final class RatisHost implements GroupHost {
         return address;
     }
 
-    /** Compares and scrubs this node's replicas. */
+    /** The audit, which compares and scrubs this node's replicas. */
     public Audit audit() {
         return audit;
     }
@@ -273,7 +277,7 @@ public final class RatisHost implements GroupHost {
         return audit.add(new AuditedGroup<>(group, spec, this, tasks, files.log(spec.id())));
     }
 
-    /** Answers other nodes that fetch a group's content from this one. */
+    /** Serves the snapshot requests of other nodes. */
     public SnapshotTransport.Donor donor() {
         return donor;
     }
@@ -292,7 +296,7 @@ public final class RatisHost implements GroupHost {
         });
     }
 
-    @SuppressWarnings("unchecked") // A group's id says what it replicates.
+    @SuppressWarnings("unchecked") // A group's id determines its state machine's types.
     private <C extends Command, R, E> Group<C, R> startNow(GroupSpec<C, R, E> spec) throws IOException {
         GroupId id = spec.id();
         RatisGroup<?, ?, ?> running = groups.get(id);
@@ -312,7 +316,7 @@ public final class RatisHost implements GroupHost {
         if (fresh && spec.seed() != null && !spec.initialMembers().isEmpty()) {
             SeedInstaller.plant(store, id, spec.seed());
         }
-        held.add(id); // whatever becomes of the start
+        held.add(id); // Even if the start fails.
         try {
             files.prepare(id, spec.initialMembers());
             GroupStore range = store.open(id.toString());
@@ -320,7 +324,7 @@ public final class RatisHost implements GroupHost {
             timing.clock().sawEntry(applied.timeNanos());
             if (fresh && applied.index() >= 0) {
                 String damage = "group " + id + " has content up to " + applied.index() + ", but no log";
-                files.noteDamage(id, damage); // The next start finds a log: the one that this one has made.
+                files.noteDamage(id, damage); // The next start would find a log, namely the one just created.
                 throw new DamagedGroupException(damage);
             }
             log = divisions.examine(id, range);
@@ -347,7 +351,9 @@ public final class RatisHost implements GroupHost {
         return group;
     }
 
-    /** What Ratis calls a snapshot must be durable: what this process has written since isn't. */
+    /**
+     * Ratis requires its snapshot position to be durable, so content that this process has written is flushed first.
+     */
     private AppliedPosition durable(GroupId id, GroupStore range) {
         if (!opened.add(id)) {
             store.flush();
@@ -371,7 +377,10 @@ public final class RatisHost implements GroupHost {
         return Optional.ofNullable(groups.get(id));
     }
 
-    /** What this node holds of a group; empty where it holds nothing that can be trusted. Reads all of it. */
+    /**
+     * A summary of this node's content of a group; empty if the node has no trustworthy content. Reads the entire
+     * content.
+     */
     public Optional<GroupContent> content(GroupId id) {
         RatisGroup<?, ?, ?> group = running(id);
         if (group == null) {
@@ -429,7 +438,7 @@ public final class RatisHost implements GroupHost {
         return tasks.run(id, () -> {
             stopNow(id);
             if (recovery.damaged().containsKey(id) || files.isDamaged(id)) {
-                audit.beforeEmptying(id, config.cluster()::holdings);
+                audit.beforeEmptying(id, config.cluster()::extents);
             }
             files.leave(id);
             store.destroy(id.toString());
@@ -472,7 +481,7 @@ public final class RatisHost implements GroupHost {
         return group;
     }
 
-    /** Makes durable what was applied, and lets logs be purged up to there. */
+    /** Makes all applied entries durable, and lets the logs be purged up to them. */
     public void flush() {
         flushes.flush();
     }
@@ -481,7 +490,10 @@ public final class RatisHost implements GroupHost {
         store.eraseDeleted();
     }
 
-    /** A schedule ends silently with the first throwable, such as a thread that couldn't be made. */
+    /**
+     * Catches every throwable, such as a failure to create a thread: the first one would silently cancel a periodic
+     * task.
+     */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {
@@ -494,7 +506,7 @@ public final class RatisHost implements GroupHost {
 
     private void upkeep() {
         try {
-            reserve.look(store.isFailing());
+            reserve.check(store.isFailing());
         } catch (IOException e) {
             LOG.warn("can't keep a reserve on the disk cause={}", e.toString());
         }
@@ -506,55 +518,65 @@ public final class RatisHost implements GroupHost {
             storeLost.complete(null);
         }
         if (!store.isFailing()) {
-            flushes.flushWhereDue();
+            flushes.flushIfDue();
         }
         if (!isDiskFull()) {
-            padding.look(groups.values(), System.nanoTime());
+            padding.check(groups.values(), System.nanoTime());
         }
 
         donor.closeForgotten();
     }
 
-    /** Whether the disk has so little room that new messages must be refused. */
+    /** Whether the disk has so little free space that new messages must be rejected. */
     public boolean isDiskFull() {
         return reserve.isFull();
     }
 
-    /** Whether the group's member here can't be started, or has stopped for an error and hasn't caught up since. */
+    /**
+     * Whether the group's local member can't be started, or has stopped because of an error and hasn't caught up since.
+     */
     public boolean hasFailed(GroupId id) {
         RatisGroup<?, ?, ?> group = groups.get(id);
         return unstartable.contains(id) || (group != null && group.hasFailed());
     }
 
-    /** Whether the group's member here has led, or applied what its leader had committed, since it was opened. */
+    /**
+     * Whether, since it was opened, the group's local member has been the leader or has applied everything that its
+     * leader had committed.
+     */
     public boolean hasCaughtUp(GroupId id) {
         RatisGroup<?, ?, ?> group = groups.get(id);
         return group != null && group.hasCaughtUp();
     }
 
-    /** Why the group's member here, though it runs, can't be counted on; empty if it can, or doesn't run. */
+    /**
+     * The reason why the group's local member is unhealthy although it runs; empty if it is healthy or isn't running.
+     */
     public Optional<String> trouble(GroupId id) {
         return Optional.ofNullable(groups.get(id)).flatMap(RatisGroup::trouble);
     }
 
     void advanceRun() {
         long beganNanos = System.nanoTime();
-        runs.advance();
-        timing.elections().synced((System.nanoTime() - beganNanos) / 2); // It syncs a file and its directory.
+        staleDetector.advance();
+        timing.elections().synced((System.nanoTime() - beganNanos) / 2); // Two syncs: a file and its directory.
         calls.transport().tellProgress();
     }
 
     @Override
     public boolean isOlderCopy() {
-        return runs.isOutdated();
+        return staleDetector.isOutdated();
     }
 
-    /** Knows whether this node's directory is an older copy. */
-    public StaleDirectoryDetector runs() {
-        return runs;
+    /** Detects whether this node's directory is a stale copy. */
+    public StaleDirectoryDetector staleDetector() {
+        return staleDetector;
     }
 
-    /** Completes when the store takes nothing any more though the disk does: only a new start of the node helps. */
+    /**
+     * Completes when the store rejects all writes although the disk accepts them. Only a restart of the node helps
+     * then.
+     */
     public CompletableFuture<Void> storeLost() {
         return storeLost.copy();
     }
@@ -575,13 +597,13 @@ public final class RatisHost implements GroupHost {
             LOG.warn("raft server didn't close cleanly", e);
         }
         donor.close();
-        runs.close();
+        staleDetector.close();
         slow.shutdownNow();
         quick.shutdown();
         awaitSlowTasks();
     }
 
-    /** A repair that is under way writes to the directory, which the next host may open at once. */
+    /** A repair in progress writes to the directory, which the next host may open immediately. */
     private void awaitSlowTasks() {
         try {
             if (!slow.awaitTermination(SLOW_END_SECONDS, TimeUnit.SECONDS)) {
@@ -596,7 +618,10 @@ public final class RatisHost implements GroupHost {
         return hosted(id).machine();
     }
 
-    /** Null where it isn't hosted, or has no trustworthy content. A donor that meets damage goes on, and is scrubbed. */
+    /**
+     * Null if the group isn't hosted or has no trustworthy content. A snapshot sender that finds corruption keeps
+     * running and is scrubbed.
+     */
     private @Nullable View view(GroupId id) {
         RatisGroup<?, ?, ?> group = running(id);
         return group == null || group.audit().hasLost()
@@ -609,7 +634,7 @@ public final class RatisHost implements GroupHost {
         return group == null || group.isDown() ? null : group;
     }
 
-    /** The node of that peer id is seen at this address: host:port of its Raft listener; empty where it has none. */
+    /** Records a peer's current address: host:port of its Raft listener, or empty if it has none. */
     public void reach(PeerId peer, String address) {
         if (!address.isEmpty()) {
             calls.transport().reach(peer, address);
@@ -628,8 +653,8 @@ public final class RatisHost implements GroupHost {
         return recovery;
     }
 
-    InflightLimiter pace() {
-        return pace;
+    InflightLimiter limiter() {
+        return limiter;
     }
 
     ByteBudget budget() {
@@ -644,16 +669,19 @@ public final class RatisHost implements GroupHost {
         return slow;
     }
 
-    SnapshotReceiver.Surroundings fetching() {
+    SnapshotReceiver.Dependencies fetching() {
         return fetching;
     }
 
-    /** The cluster's time, since the epoch: this node's wall clock, unless that is wrong. Entries are stamped with it. */
+    /**
+     * The cluster time in epoch nanoseconds: this node's wall clock, unless that clock is wrong. Entries are stamped
+     * with this time.
+     */
     public long nowNanos() {
         return timing.clock().nowNanos();
     }
 
-    /** False for a moment after the start, until the clock was compared with another node's: it may be wrong. */
+    /** False briefly after startup, until the clock, which may be wrong, has been compared with another node's. */
     boolean knowsTheTime() {
         return timing.clock().isUsable() || !calls.transport().hasPeers();
     }

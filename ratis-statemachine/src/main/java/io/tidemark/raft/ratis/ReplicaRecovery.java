@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after members that have failed: closes them at once, and opens them again after a while. Knows those that can't run
- * here any more because their log or their content is damaged. Any thread.
+ * Recovers failed members: closes them immediately and reopens them after a backoff. Also tracks the members that can
+ * no longer run here because their log or content is corrupt. Thread-safe.
  */
 final class ReplicaRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
@@ -41,12 +41,12 @@ final class ReplicaRecovery {
         this.tasks = tasks;
     }
 
-    /** The groups that can't run here, with the reason by name. */
+    /** The groups that can't run on this node, each with the reason. */
     Map<GroupId, String> damaged() {
         return Map.copyOf(damaged);
     }
 
-    /** The group starts anew, or is gone. */
+    /** Clears the record of damage, because the group is restarting or has been removed. */
     void forget(GroupId id) {
         damaged.remove(id);
     }
@@ -84,7 +84,7 @@ final class ReplicaRecovery {
         }
     }
 
-    /** Opens the members again that need it. */
+    /** Reopens the members that are stuck or down. */
     void tick() {
         for (RatisGroup<?, ?, ?> group : groups.values()) {
 
@@ -96,7 +96,7 @@ final class ReplicaRecovery {
         }
     }
 
-    /** A stuck group's division is closed and opened again; the caller doesn't wait for it. */
+    /** Asynchronously closes and reopens a stuck group's division. */
     void reopen(RatisGroup<?, ?, ?> group) {
         repair(group, () -> {
             if (group.isStuck()) {
@@ -105,13 +105,13 @@ final class ReplicaRecovery {
         });
     }
 
-    /** The member has failed, or Ratis has closed its division: it is opened again, with growing pauses. */
+    /** Reopens a member that has failed or whose division Ratis has closed, with growing delays between attempts. */
     private void revive(RatisGroup<?, ?, ?> group) {
         repair(group, () -> {
             if (group.isDown()
                     && !damaged.containsKey(group.id())
                     && group.retry().begin(System.nanoTime())) {
-                group.backlog().failed();
+                group.catchUp().failed();
                 openAgain(group);
             }
         });
@@ -134,14 +134,17 @@ final class ReplicaRecovery {
         try {
             open(group, log);
         } catch (IOException | RuntimeException | Error e) {
-            group.failed(e); // A division that was opened by half looks like one that is starting.
+            group.failed(e); // A half-opened division would look like one that is starting.
             throw e;
         }
     }
 
-    /** Apply, the log or a read failed: the division is of no use any more, and if it leads, another must. */
+    /**
+     * Closes the division after a failure of apply, the log or a read. The division is unusable, and if it is the
+     * leader, another member must take over.
+     */
     void failed(RatisGroup<?, ?, ?> group, Throwable cause) {
-        divisions.cutOff(group.id()); // At once: it would go on to acknowledge what it has in memory.
+        divisions.cutOff(group.id()); // Immediately, or it would keep acknowledging entries that it has only in memory.
         boolean isLost = CorruptException.isCauseOf(cause) && !group.audit().suspect(cause);
         repair(group, () -> {
             try {
@@ -154,7 +157,10 @@ final class ReplicaRecovery {
         });
     }
 
-    /** The member's content is wrong or damaged: it stops for good, so that the others take it out and fill it again. */
+    /**
+     * Permanently stops a member whose content is wrong or corrupt, so that the group removes it and rebuilds it from a
+     * snapshot.
+     */
     void giveUp(RatisGroup<?, ?, ?> group, String reason) {
         repair(group, () -> {
             DamagedGroupException cause = new DamagedGroupException(reason);
@@ -167,7 +173,7 @@ final class ReplicaRecovery {
         });
     }
 
-    /** A write, a sync or a read of the member's log has failed, whatever else has failed before. */
+    /** Marks the member's log as untrusted after a failed write, sync or read, regardless of any earlier failure. */
     void logFailed(RatisGroup<?, ?, ?> group) {
         if (files.distrustLog(group.id())) {
             repair(group, () -> files.keepDistrust(group.id()));
@@ -178,7 +184,10 @@ final class ReplicaRecovery {
         void run() throws IOException;
     }
 
-    /** What is done to a member that is still the one that runs. Nobody waits for it, so a failure is logged here. */
+    /**
+     * Runs the repair unless the member has been replaced or removed. No caller waits for the result, so a failure is
+     * logged here.
+     */
     private void repair(RatisGroup<?, ?, ?> group, Repair repair) {
         tasks.run(group.id(), () -> {
                     if (groups.get(group.id()) == group) {

@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a group's content the same as another member's, asked for by a leader whose log no longer reaches back. It goes on
- * while leaders change. The old content stays valid until the switch. Of a member that holds something already, only what
- * differs is fetched; what a new member has got from one donor stays when it goes on with the next.
+ * Fetches a snapshot from another member (the donor) and installs it, at the request of a leader whose log no longer
+ * has the entries that this member needs. The transfer continues across leader changes, and the old content stays valid
+ * until the switch. A member that already has content fetches only the differences. A new member keeps the data
+ * received from one donor when it moves on to the next.
  */
 final class SnapshotReceiver {
     private enum State {
@@ -45,66 +46,65 @@ final class SnapshotReceiver {
         CANCELLED
     }
 
-    /** What fetches of all groups use. */
-    record Surroundings(
+    /** The dependencies that the receivers of all groups share. */
+    record Dependencies(
             PeerId self,
             Store store,
             List<Table> tables,
-            Function<Reads, Map<Integer, ReplicaExtent>> holdings,
+            Function<Reads, Map<Integer, ReplicaExtent>> extents,
             Supplier<SnapshotTransport> transfer,
             Executor slow,
             GroupTasks tasks) {}
 
-    /** A leader's; Ratis refuses all appends until it is answered. */
-    private record Question(PeerId leader, CompletableFuture<TermIndex> answer) {}
+    /** A leader's install request. Ratis rejects all appends until the request is answered. */
+    private record InstallRequest(PeerId leader, CompletableFuture<TermIndex> answer) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final long RETRY_DELAY_MILLIS = 500;
     private static final long FORGOTTEN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final RatisGroup<?, ?, ?> group;
-    private final Surroundings around;
+    private final Dependencies dependencies;
 
     // Guarded by this.
     private State state = State.IDLE;
-    private @Nullable Question question;
+    private @Nullable InstallRequest installRequest;
     private @Nullable TermIndex installed;
     private long forgottenAtNanos;
     private @Nullable PeerId answered;
 
-    /** The last entry that the new content has to hold at least. */
+    /** The minimum index that the snapshot must include. */
     private volatile long minIndex;
 
-    /** A whole new content, as far as donors have given it. Used by the thread that fetches. */
-    private @Nullable StagedRange whole;
+    /** The part of a full snapshot that has been received so far. Used by the fetching thread. */
+    private @Nullable StagedRange fullSnapshot;
 
-    /** Some of the own content can't be read. Used by the thread that fetches. */
+    /** Whether part of the local content is unreadable. Used by the fetching thread. */
     private boolean isDamaged;
 
-    SnapshotReceiver(RatisGroup<?, ?, ?> group, Surroundings around) {
+    SnapshotReceiver(RatisGroup<?, ?, ?> group, Dependencies dependencies) {
         this.group = group;
-        this.around = around;
+        this.dependencies = dependencies;
     }
 
     /**
-     * Begins, where nothing is under way.
+     * Starts a transfer unless one is in progress. Donors are tried until one has delivered a snapshot or the leader is
+     * gone.
      *
-     * @param firstInLog the first entry that the leader's log still has
-     * @return what the member then holds. It tries its donors until one has given that, or the leader is gone
+     * @param firstInLog the first index that the leader's log still has
+     * @return the position of the installed snapshot
      */
-    synchronized CompletableFuture<TermIndex> ask(PeerId leader, long firstInLog) {
+    synchronized CompletableFuture<TermIndex> requestInstall(PeerId leader, long firstInLog) {
         fail("another question has come");
-        Question next = new Question(leader, new CompletableFuture<>());
+        InstallRequest next = new InstallRequest(leader, new CompletableFuture<>());
         if (state == State.CANCELLED) {
             next.answer().completeExceptionally(GroupStateMachine.stopped());
         } else if (state == State.SWITCHED) {
             answered = leader;
             forgottenAtNanos = System.nanoTime() + FORGOTTEN_AFTER_NANOS;
-            next.answer()
-                    .complete(
-                            Objects.requireNonNull(installed)); // For a leader that is gone, and this one doesn't know.
+            next.answer().complete(Objects.requireNonNull(installed)); // Installed earlier, for a previous leader.
         } else {
-            question = next;
+            installRequest = next;
             minIndex = Math.max(0, firstInLog - 1);
             if (state == State.IDLE) {
                 state = State.FETCHING;
@@ -116,26 +116,29 @@ final class SnapshotReceiver {
 
     private void begin() {
         try {
-            around.slow().execute(this::run);
+            dependencies.slow().execute(this::run);
         } catch (RejectedExecutionException e) {
             cancel("closing");
         }
     }
 
-    /** A question of another leader's would never end: Ratis refuses all appends until it does. */
+    /**
+     * Fails the request of a previous leader. That request would never complete, and Ratis rejects all appends until it
+     * does.
+     */
     synchronized void leaderIs(@Nullable PeerId current) {
-        if (question != null && current != null && !current.equals(question.leader())) {
+        if (installRequest != null && current != null && !current.equals(installRequest.leader())) {
             fail("the leader is now " + current);
         }
         if (state == State.SWITCHED && current != null && !current.equals(answered)) {
-            forgottenAtNanos = System.nanoTime(); // Only the leader that asked comes for the answer.
+            forgottenAtNanos = System.nanoTime(); // Only the leader that made the request collects the answer.
         }
     }
 
     private void fail(String reason) {
-        if (question != null) {
-            question.answer().completeExceptionally(new UnavailableException(Reason.NOT_LEADER, reason));
-            question = null;
+        if (installRequest != null) {
+            installRequest.answer().completeExceptionally(new UnavailableException(Reason.NOT_LEADER, reason));
+            installRequest = null;
         }
     }
 
@@ -154,8 +157,8 @@ final class SnapshotReceiver {
         return state == State.FETCHING;
     }
 
-    /** Whether the content was switched a while ago, and Ratis hasn't taken notice. */
-    synchronized boolean isForgotten() {
+    /** Whether the snapshot was installed a while ago and Ratis still hasn't learned of it. */
+    synchronized boolean isInstallUnreported() {
         return state == State.SWITCHED && System.nanoTime() - forgottenAtNanos >= 0;
     }
 
@@ -182,11 +185,11 @@ final class SnapshotReceiver {
                 .execute(this::tryAgain);
     }
 
-    /** A leader is never told that no snapshot is available: Ratis would go on without one. */
+    /** A leader is never told that no snapshot is available, because Ratis would continue without one. */
     private synchronized void tryAgain() {
         if (state != State.FETCHING) {
             forgetWhole(); // Cancelled meanwhile.
-        } else if (question == null) {
+        } else if (installRequest == null) {
             state = State.IDLE;
         } else {
             begin();
@@ -194,7 +197,7 @@ final class SnapshotReceiver {
     }
 
     private boolean tryDonors() throws InterruptedException {
-        SnapshotTransport transfer = around.transfer().get();
+        SnapshotTransport transfer = dependencies.transfer().get();
         for (PeerId donor : donors(transfer)) {
             if (!isWanted()) {
                 return true;
@@ -205,7 +208,7 @@ final class SnapshotReceiver {
                     throw new UnavailableException(Reason.NOT_HOSTED, "holds entries up to " + index + " only");
                 }
                 checkNothingIsLost(link);
-                // What was committed before the member went away may still be applied while the rest is compared.
+                // Entries committed before the member went offline may still be applied during the comparison.
                 while (!fetch(link, donor)) {
                     LOG.info("entries were applied during the snapshot transfer, retrying group={}", group.id());
                 }
@@ -220,11 +223,11 @@ final class SnapshotReceiver {
         return !isWanted();
     }
 
-    /** An earlier build may have left the other replicas of a stream empty: then this one has the only copy. */
+    /** An earlier build may have left a stream's other replicas empty, in which case this replica has the only copy. */
     private void checkNothingIsLost(SnapshotSenderClient link) {
 
         try (View view = group.store().view()) {
-            Map<Integer, ReplicaExtent> own = around.holdings().apply(view);
+            Map<Integer, ReplicaExtent> own = dependencies.extents().apply(view);
             for (int stream : link.emptyStreams()) {
                 ReplicaExtent held = own.get(stream);
                 if (held != null && held.lastSequence() > 0) {
@@ -242,40 +245,42 @@ final class SnapshotReceiver {
     private List<PeerId> donors(SnapshotTransport transfer) {
         List<PeerId> donors = new ArrayList<>();
         synchronized (this) {
-            if (question != null) {
-                donors.add(question.leader());
+            if (installRequest != null) {
+                donors.add(installRequest.leader());
             }
         }
         for (PeerId peer : transfer.reachable()) {
-            if (!donors.contains(peer) && !peer.equals(around.self())) {
+            if (!donors.contains(peer) && !peer.equals(dependencies.self())) {
                 donors.add(peer);
             }
         }
         return donors;
     }
 
-    /** False where the content has changed meanwhile, and was left as it is. */
+    /** Returns false, without installing, if the local content changed during the transfer. */
     private boolean fetch(SnapshotSenderClient link, PeerId donor) throws InterruptedException, ExecutionException {
         if (isDamaged || !AppliedPosition.isBegun(group.store())) {
-            StagedRange target = whole == null ? around.store().stage(group.id().toString()) : whole;
-            whole = target;
-            new SnapshotDiff(link, around.tables(), target.batch(), target, false).run();
+            StagedRange target =
+                    fullSnapshot == null ? dependencies.store().stage(group.id().toString()) : fullSnapshot;
+            fullSnapshot = target;
+            new SnapshotDiff(link, dependencies.tables(), target.batch(), target, false).run();
             return install(target, null, link, donor);
         }
-        try (StagedRange changes = around.store().amend(group.id().toString())) {
+        try (StagedRange changes = dependencies.store().stageChanges(group.id().toString())) {
             AppliedPosition base;
             try (View view = group.store().view()) {
                 base = AppliedPosition.read(view);
-                new SnapshotDiff(link, around.tables(), view, changes, true).run();
+                new SnapshotDiff(link, dependencies.tables(), view, changes, true).run();
             }
             return install(changes, base, link, donor);
         }
     }
 
-    /** @param base what the changes are for; null for a whole content */
+    /** @param base the position that the changes are relative to; null for a full snapshot */
     private boolean install(StagedRange range, @Nullable AppliedPosition base, SnapshotSenderClient link, PeerId donor)
             throws InterruptedException, ExecutionException {
-        return around.tasks()
+        return dependencies
+                .tasks()
                 .run(group.id(), () -> {
                     synchronized (this) {
                         if (state != State.FETCHING) {
@@ -307,17 +312,17 @@ final class SnapshotReceiver {
     private synchronized void switched(TermIndex position) {
         state = State.SWITCHED;
         installed = position;
-        forgottenAtNanos = System.nanoTime() + (question == null ? 0 : FORGOTTEN_AFTER_NANOS);
-        if (question != null) {
-            answered = question.leader();
-            question.answer().complete(position);
-            question = null;
+        forgottenAtNanos = System.nanoTime() + (installRequest == null ? 0 : FORGOTTEN_AFTER_NANOS);
+        if (installRequest != null) {
+            answered = installRequest.leader();
+            installRequest.answer().complete(position);
+            installRequest = null;
         }
     }
 
     private void forgetWhole() {
-        StagedRange last = whole;
-        whole = null;
+        StagedRange last = fullSnapshot;
+        fullSnapshot = null;
         if (last != null) {
             last.close();
         }

@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Makes durable what all groups have applied, and has their logs purged behind it. Any thread. */
+/** Flushes the store to make the applied entries of all groups durable, then purges their logs. Thread-safe. */
 final class StoreFlusher {
-    /** Logs may go without a flush, too: once a member has caught up. */
+    /** A log can also become purgeable without a flush, when a lagging member has caught up. */
     private static final long PURGE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<GroupId, RatisGroup<?, ?, ?>> groups;
@@ -26,8 +26,8 @@ final class StoreFlusher {
         this.logs = logs;
     }
 
-    /** Flushes where {@link FlushSchedule} says so. */
-    synchronized void flushWhereDue() {
+    /** Flushes if {@link FlushSchedule} says that a flush is due. */
+    synchronized void flushIfDue() {
         long behind = groups.values().stream()
                 .map(RatisGroup::machine)
                 .mapToLong(machine -> Math.max(

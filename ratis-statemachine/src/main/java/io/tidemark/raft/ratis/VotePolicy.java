@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * What this node's disk permits in elections. Any thread.
+ * Decides from the state of this node's disk whether its members may vote, campaign and follow a leader. Thread-safe.
  *
  * @param groups the members that run on this node; only read here
  */
@@ -22,11 +22,11 @@ record VotePolicy(
         GroupFiles files,
         HostTiming timing,
         DiskReserve reserve,
-        StaleDirectoryDetector runs,
+        StaleDirectoryDetector staleDetector,
         ClusterFacts cluster)
         implements VoteStore {
     @Override
-    public void keep(GroupId group) throws IOException {
+    public void syncTermAndVote(GroupId group) throws IOException {
         timing.sync(files.log(group));
     }
 
@@ -38,7 +38,7 @@ record VotePolicy(
     @Override
     public void checkMayVote(GroupId id) throws IOException {
         RatisGroup<?, ?, ?> group = groups.get(id);
-        if (group != null && (runs.mayLack(id) || group.hasLostLogEnd()) && !group.hasCaughtUp()) {
+        if (group != null && (staleDetector.mayLack(id) || group.hasLostLogEnd()) && !group.hasCaughtUp()) {
             throw new IOException("a member that lacks what it has acknowledged has no vote before it has caught up");
         }
     }
@@ -62,10 +62,10 @@ record VotePolicy(
 
     @Override
     public boolean vouchesFor(GroupId id, long term) {
-        RatisGroup<?, ?, ?> group = runs.isOutdated() ? groups.get(id) : null;
+        RatisGroup<?, ?, ?> group = staleDetector.isOutdated() ? groups.get(id) : null;
         return group == null
                 || cluster.featureLevel() < 7
-                || !runs.mayLack(id)
+                || !staleDetector.mayLack(id)
                 || group.leaderProof().isProved(term)
                 || group.hasCaughtUp();
     }
@@ -77,7 +77,7 @@ record VotePolicy(
         if (group == null || now == null || now.role() != Role.LEADER && now.role() != Role.ELECTED) {
             return CompletableFuture.completedFuture(-1L);
         }
-        if (needsAllVoters(id)) { // No later leader was elected without this one.
+        if (needsAllVoters(id)) { // No later leader can have been elected without this member's vote.
             return CompletableFuture.completedFuture(now.term());
         }
         return group.read().handle((view, refusal) -> {
@@ -89,14 +89,17 @@ record VotePolicy(
         });
     }
 
-    /** A replica that is known to be wrong stands only if no other one was elected: it may have the longest log. */
+    /**
+     * A replica that is known to be wrong campaigns only if no other leader was elected, because it may have the
+     * longest log.
+     */
     @Override
-    public void checkMayStand(GroupId id) throws IOException {
+    public void checkMayCampaign(GroupId id) throws IOException {
         RatisGroup<?, ?, ?> group = groups.get(id);
         if (group != null && group.audit().hasLost() && group.raftTrouble().isEmpty()) {
             throw new IOException("a replica that differs from the others lets them stand first");
         }
-        VoteStore.super.checkMayStand(id);
+        VoteStore.super.checkMayCampaign(id);
     }
 
     @Override
@@ -105,12 +108,12 @@ record VotePolicy(
         return group != null && group.voters().stream().allMatch(voters -> !voters.isEmpty() && voters.size() <= 2);
     }
 
-    /** Notes how far the members have come, and on an older copy those that have caught up: both count at the next start. */
+    /** Records each member's progress and, on a stale copy, which members have caught up. The next start uses both. */
     void noteProgress() {
         groups.forEach((id, group) -> {
             group.noteLogEnd();
-            if (runs.mayLack(id) && group.hasCaughtUp()) {
-                runs.caughtUp(id);
+            if (staleDetector.mayLack(id) && group.hasCaughtUp()) {
+                staleDetector.caughtUp(id);
             }
         });
     }

@@ -92,7 +92,7 @@ class LocalGroupTest {
     }
 
     @Test
-    void manualGroupAppliesOnlyWhenItIsTold() {
+    void manualGroupAppliesOnlyOnRequest() {
         try (var group = LocalGroup.startManual(spec, store, clock::get)) {
             CompletableFuture<String> first = group.propose(new Word("a"));
             CompletableFuture<String> second = group.propose(new Word("b"));
@@ -112,7 +112,7 @@ class LocalGroupTest {
     }
 
     @Test
-    void commandThatWaitsOverAnElectionSaysWhereItCameFrom() {
+    void commandPendingAcrossAnElectionReportsItsProposalTerm() {
         try (var group = LocalGroup.startManual(spec, store, clock::get)) {
             group.propose(new Word("a"));
 
@@ -129,7 +129,7 @@ class LocalGroupTest {
     }
 
     @Test
-    void runningGroupAppliesByItselfAndGoesOnAfterARestart() throws Exception {
+    void runningGroupAppliesAutomaticallyAndResumesAfterARestart() throws Exception {
         try (var group = LocalGroup.start(spec, store, clock::get)) {
             assertThat(group.propose(new Word("a")).get(60, TimeUnit.SECONDS)).isEqualTo("1:a");
         }

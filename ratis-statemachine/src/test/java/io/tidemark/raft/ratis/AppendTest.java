@@ -56,14 +56,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower between two leaders, which are this test: they speak the protocol of the connections. */
+/** Tests a follower with two competing leaders, which the test simulates over the wire protocol. */
 class AppendTest {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
     private static final PeerId FOLLOWER = PeerId.parse("follower~00000001");
     private static final PeerId FIRST = PeerId.parse("first~00000001");
     private static final PeerId SECOND = PeerId.parse("second~00000001");
 
-    /** Ratis runs what is noted under this name on a log's thread, before it takes the first task. */
+    /** Ratis runs code injected under this name on a log's writer thread, before that thread takes its first task. */
     private static final String LOG_THREAD_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
     private final CountDownLatch diskAnswers = new CountDownLatch(1);
@@ -120,7 +120,7 @@ class AppendTest {
         return request.build();
     }
 
-    /** Sends it over a connection of its own. */
+    /** Sends the request over a separate connection. */
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto request) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -162,9 +162,9 @@ class AppendTest {
         Await.until(() -> hangs.getCount() == 0, () -> "the log's thread didn't begin");
     }
 
-    /** Until the disk has cut off the first leader's entries, a power cut would bring them back. */
+    /** Until the truncation of the first leader's entries is on disk, a power loss would bring them back. */
     @Test
-    void repetitionIsAnsweredOnceTheTruncationIsDone() {
+    void aResentAppendIsAnsweredOnceTheTruncationIsDone() {
         assertThat(Await.result(send(append(FIRST, 1, 0, 9))).getMatchIndex()).isEqualTo(9);
         hangTheDisk();
 
@@ -182,7 +182,10 @@ class AppendTest {
         }
     }
 
-    /** The candidate's election waits for silent voters. Ratis' append would wait for it, and truncate whatever came meanwhile. */
+    /**
+     * The candidate's election waits for silent voters. Ratis' append would wait for the election, then truncate the
+     * entries that arrived in the meantime.
+     */
     @Test
     void aLateAppendOfAFormerTermLeavesTheLogAlone() {
         assertThat(Await.result(send(append(FIRST, 1, 0, 4))).getMatchIndex()).isEqualTo(4);
@@ -245,7 +248,7 @@ class AppendTest {
         assertThat(division().getRaftConf().getLogEntryIndex()).isEqualTo(5);
     }
 
-    /** The candidate has a later configuration, and may be no majority without this member. */
+    /** The candidate has a later configuration, and may need this member for a majority. */
     @Test
     void aMemberVotesWhateverItsOwnConfigurationSays() throws IOException {
         Await.result(send(append(FIRST, 1, 0, 4).toBuilder()
@@ -268,7 +271,10 @@ class AppendTest {
         assertThat(node.group(GROUP).leadership().term()).isEqualTo(3);
     }
 
-    /** It can't stand, and the other voters of a group of four are no majority without it when the leader is lost. */
+    /**
+     * The leaving member can't campaign, and without the leader the other voters of a group of four need it for a
+     * majority.
+     */
     @Test
     void aLeavingMemberVotesForAShorterLogThatHasTheConfigurationBefore() throws IOException {
         PeerId third = PeerId.parse("third~00000001");
@@ -290,7 +296,7 @@ class AppendTest {
         assertThat(votes(SECOND, 3, TermIndex.valueOf(1, 3))).isTrue();
     }
 
-    /** Such as an older copy of the voter that stays when a group of two shrinks. */
+    /** For example, a stale copy of the voter that remains when a group of two shrinks. */
     @Test
     void aLeavingMemberDoesNotVoteForALogThatLacksACommittedEntry() throws IOException {
         LogEntryProto two = configuration(1, 3, FIRST, FOLLOWER);
@@ -319,7 +325,7 @@ class AppendTest {
                 .getSuccess();
     }
 
-    /** Such as a log with an empty open segment before an install, which takes no entry any more. */
+    /** For example, a log that had an empty open segment before a snapshot install accepts no more entries. */
     @Test
     void aMemberWhoseAppendThrowsIsOpenedAgain() throws ReflectiveOperationException {
         Await.result(send(append(FIRST, 1, 0, 4)));

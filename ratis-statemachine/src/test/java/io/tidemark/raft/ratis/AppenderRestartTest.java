@@ -27,13 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 class AppenderRestartTest {
     private static final GroupId GROUP = new GroupId(new UUID(7, 8));
 
-    /** Ratis' own restart puts another feed in its place, whose follower can't depose the leader with a higher term. */
+    /**
+     * Ratis' own restart would replace the appender with one whose follower can't depose the leader with a higher term.
+     */
     @Test
-    void aFeedThatStartsAgainKeepsItsPlaceAndGoesOn(@TempDir Path directory) throws ReflectiveOperationException {
+    void aRestartedAppenderIsNotReplacedAndResumes(@TempDir Path directory) throws ReflectiveOperationException {
         Map<PeerId, TestNode> nodes = new ConcurrentHashMap<>();
         try (TestNode first = new TestNode(PeerId.parse("a~00000001"), directory, nodes).open();
                 TestNode second = new TestNode(PeerId.parse("b~00000002"), directory, nodes).open()) {
-            // With a listener, no busy machine costs the leader its term.
+            // With a listener as the second member, a busy machine can't make the leader lose its term.
             List<Peer> initialMembers =
                     List.of(first.peer(), new Peer(second.id(), second.peer().address(), Peer.Kind.LISTENER));
             second.start(GROUP, initialMembers);
@@ -48,7 +50,7 @@ class AppenderRestartTest {
         }
     }
 
-    /** A member's term rises a moment before its feeds are stopped. */
+    /** A member's term increases shortly before its appenders are stopped. */
     @Test
     void aDeposedLeaderSendsNoEntriesUnderItsSuccessorsTerm(@TempDir Path directory)
             throws ReflectiveOperationException, IOException {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real hosts on RocksDB, whose replicas differ or have damaged files. */
+/** Tests the audit with real hosts on RocksDB, whose replicas diverge or have corrupt files. */
 class AuditTest {
     private static final GroupId GROUP = new GroupId(new UUID(3, 1));
     private static final Duration POLL = Duration.ofMillis(20);
@@ -136,7 +136,7 @@ class AuditTest {
         return "message " + number + ";" + "x".repeat(400);
     }
 
-    /** Returns once all that run have applied them. */
+    /** Returns once all running nodes have applied the messages. */
     private void put(int count) {
         for (int i = 0; i < count; i++) {
             Register.Put next = Register.Put.of(message(stored + 1));
@@ -195,7 +195,7 @@ class AuditTest {
         content(node).write(batch);
     }
 
-    /** What the reconciler does with a damaged replica. */
+    /** Rebuilds a damaged replica as the reconciler does. */
     private void refill(TestNode node) {
         List<Peer> rest = initialMembers.stream()
                 .filter(peer -> !peer.id().equals(node.id()))
@@ -222,7 +222,7 @@ class AuditTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReplicaThatAppliesSomethingElseStopsKeepsItsRowsAndIsRefilled(boolean leads) throws IOException {
+    void aDivergedReplicaStopsKeepsItsRowsAndIsRebuilt(boolean leads) throws IOException {
         form(3, 7, ONCE);
         put(3);
         await(nodes, Agreement.AGREED);
@@ -249,7 +249,7 @@ class AuditTest {
     }
 
     @Test
-    void otherPackingAndOtherWritesToTheSameEndStopNobody() {
+    void differentCompressionOrEquivalentWritesStopNoReplica() {
         form(3, 7, ONCE);
         await(nodes, Agreement.AGREED);
         TestNode leader = leader();
@@ -284,7 +284,7 @@ class AuditTest {
     }
 
     @Test
-    void twoEmptyReplicasAreRefilledOneByOneFromTheThirdOnceTheClusterHasTheLevel() {
+    void twoEmptyReplicasAreRebuiltOneByOneOnceTheClusterHasTheFeatureLevel() {
         form(3, 6, ONCE);
         put(3);
         TestNode full = others(leader()).get(0);
@@ -306,7 +306,7 @@ class AuditTest {
         assertWhole(full);
     }
 
-    /** It can't start, so it takes part in no comparison. */
+    /** The replica can't start, so it takes part in no comparison. */
     @Test
     void theOnlyReplicaWithMessagesIsKeptAlthoughItIsDamaged() throws IOException {
         form(3, 6, ONCE);
@@ -337,7 +337,7 @@ class AuditTest {
     }
 
     @Test
-    void aReplicaThatKnowsThatItIsEmptyLetsTheOthersStandFirst() {
+    void aReplicaKnownToBeEmptyLetsTheOthersCampaignFirst() {
         form(2, 6, ONCE);
         put(3);
         TestNode full = leader();
@@ -356,7 +356,7 @@ class AuditTest {
     }
 
     @Test
-    void aMajorityThatBeganEmptyAndHasStoredMoreOverrulesNobody() {
+    void aMajorityThatBeganEmptyAndHasStoredMoreOverrulesNoReplica() {
         form(3, 6, ONCE);
         put(3);
         TestNode full = nodes.get(0);
@@ -391,7 +391,7 @@ class AuditTest {
     }
 
     @Test
-    void twoReplicasWhoseReadersMeetDamageComeBackWhole() throws IOException {
+    void twoReplicasWhoseReadersFindCorruptionAreRepaired() throws IOException {
         form(3, 7, ON_DEMAND);
         put(2);
         List<TestNode> hit = nodes.subList(0, 2);
@@ -412,7 +412,7 @@ class AuditTest {
     }
 
     @Test
-    void donorsWithBadBlocksGoOnAndFillANewMember() throws IOException {
+    void donorsWithBadBlocksKeepRunningAndServeASnapshotToANewMember() throws IOException {
         form(3, 7, ON_DEMAND);
         put(2);
         TestNode joining = others(leader()).get(0);
@@ -479,7 +479,7 @@ class AuditTest {
     }
 
     @Test
-    void aReplicaIsKeptWhileNoOtherOneIsWhole() throws IOException {
+    void aReplicaIsKeptWhileNoOtherOneIsIntact() throws IOException {
         form(3, 7, ON_DEMAND);
         put(1);
         for (TestNode node : nodes) {
@@ -497,7 +497,7 @@ class AuditTest {
     }
 
     @Test
-    void aSingleReplicaSaysWhatItsScrubFindsAndGoesOn() throws IOException {
+    void aSingleReplicaReportsItsScrubFindingsAndKeepsRunning() throws IOException {
         form(1, 7, AGAIN_AND_AGAIN);
         put(2);
         TestNode only = nodes.get(0);
@@ -519,7 +519,7 @@ class AuditTest {
         TestNode only = nodes.get(0);
         Await.result(only.host().stop(GROUP));
         start(only, initialMembers);
-        put(1); // In a new term, which begins a new segment.
+        put(1); // In a new term, which starts a new segment.
         Path log = only.directory().resolve("groups/" + GROUP + "/current");
         Await.until(() -> isSound(log), this::states);
         flip(log, "log_0-", "message 1;");

@@ -34,7 +34,7 @@ public final class Await {
         }
     }
 
-    /** Fails as soon as the condition holds within that time. */
+    /** Fails if the condition becomes true within the given time. */
     static void never(Duration time, BooleanSupplier condition, Supplier<?> state) {
         polling().during(time).atMost(time.plusSeconds(DEADLINE_SECONDS)).until(() -> {
             assertThat(condition.getAsBoolean())
@@ -51,7 +51,7 @@ public final class Await {
                 .pollInterval(Duration.ofMillis(2));
     }
 
-    /** What it supplies once it does; until then it refuses, as while a leader is elected. */
+    /** Retries the attempt while it is unavailable, for example during an election, and returns its result. */
     static <T> T available(Supplier<T> attempt, Supplier<?> state) {
         List<T> results = new ArrayList<>();
         until(

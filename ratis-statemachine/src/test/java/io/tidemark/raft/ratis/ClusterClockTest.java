@@ -62,7 +62,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void ofTwoClocksTheOneThatHasNotJumpedCounts() {
+    void ofTwoClocksTheOneThatHasNotJumpedIsUsed() {
         hear("b", 0);
         for (int i = 0; i < 60; i++) {
             error = i < 30 ? MONTH : 0;
@@ -181,7 +181,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void aLogThatIsAheadOfAllClocksDoesNotStandStill(@TempDir Path directory) {
+    void logTimeAheadOfAllClocksKeepsAdvancing(@TempDir Path directory) {
         try (TestGroup group = new TestGroup(directory, 1)) {
             TestNode node = group.nodes.get(0);
             node.close();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What becomes of a member whose files beside the store are damaged, lost or old. */
+/** Tests members whose files outside the store are corrupt, lost or stale. */
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedFilesTest {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
@@ -104,7 +104,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aInitialMemberKnowsLaterMembersWhateverBecomesOfTheirFile() throws IOException {
+    void anInitialMemberKnowsLaterMembersEvenIfTheMembershipFileIsDamaged() throws IOException {
         TestNode first = alone();
         Path file = log(first).resolve(StoredMembers.FILE);
         byte[] stale = Files.readAllBytes(file);
@@ -127,7 +127,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void contentOfAnOlderFormatWithoutItsMembersRunsOnlyWhereNobodyElseHasIt() throws IOException {
+    void olderContentWithoutItsMembershipRunsOnlyIfNoOtherNodeHasIt() throws IOException {
         TestNode node = alone();
         stopAndPurge(node);
         Files.delete(log(node).resolve(StoredMembers.FILE));
@@ -144,7 +144,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void shortenedNotesDoNotKeepAMemberWithALogOut() throws IOException {
+    void truncatedMarkerFilesDoNotKeepAMemberWithALogFromStarting() throws IOException {
         TestNode node = alone();
         node.close();
         node.store().crash();
@@ -157,7 +157,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void badSectorsInNotesDoNotKeepAMemberWithALogOut() throws IOException {
+    void badSectorsInMarkerFilesDoNotKeepAMemberWithALogFromStarting() throws IOException {
         TestNode node = alone();
         node.close();
         node.store().crash();
@@ -171,7 +171,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aBadSectorInTheVoteFileIsDamageThatLeavingTheGroupMends() throws IOException {
+    void aBadSectorInTheVoteFileIsDamageThatLeavingTheGroupFixes() throws IOException {
         TestNode node = alone();
         Await.result(node.host().stop(GROUP));
         makeUnreadable(log(node).resolve(GroupFiles.RaftMeta.NAME));
@@ -183,14 +183,14 @@ class DamagedFilesTest {
         assertThat(node.host().onDisk()).isEmpty();
     }
 
-    /** A directory opens, and fails each read. */
+    /** Replaces the file with a directory, which opens but fails every read. */
     private static void makeUnreadable(Path file) throws IOException {
         Files.delete(file);
         Files.createSymbolicLink(file, Files.createTempDirectory(file.getParent(), "unreadable"));
     }
 
     @Test
-    void noPartOfANotePassesForTheWhole() {
+    void aTruncatedInitialMembersFileIsNeverAccepted() {
         List<Peer> initialMembers = Stream.of("a~00000001", "b~00000002")
                 .map(id -> new Peer(PeerId.parse(id), "host:1", Peer.Kind.VOTER))
                 .toList();
@@ -223,7 +223,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aLogThatFailsBehindTheStoreIsWrittenAgain() {
+    void aLogThatFailsAfterAnEarlierFailureIsRewritten() {
         TestNode node = alone();
         Set<String> synced = ConcurrentHashMap.newKeySet();
         node.disk = path -> synced.add(path.getFileName().toString());
@@ -250,12 +250,12 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aFollowerCatchesUpAlthoughWhatWasKeptForItIsDamaged() throws IOException {
+    void aFollowerCatchesUpAlthoughTheRetainedLogIsCorrupt() throws IOException {
         List<TestNode> all = three();
         List<TestNode> others = all.subList(0, 2);
         all.get(2).close();
         put();
-        // Each term has a segment, and a log that is opened keeps only its last two in memory.
+        // Each term has its own segment, and a newly opened log keeps only its last two segments in memory.
         for (int term = 0; term < 3; term++) {
             others.forEach(node -> Await.result(node.host().stop(GROUP)));
             others.forEach(node -> node.start(GROUP, List.of()));
@@ -276,7 +276,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void anOlderCopyOfADirectoryHasNoVoteUntilItHasCaughtUp() throws IOException {
+    void aStaleCopyOfADirectoryHasNoVoteUntilItHasCaughtUp() throws IOException {
         List<TestNode> all = three();
         TestNode leader = leader();
         List<TestNode> others = all.stream().filter(node -> node != leader).toList();
@@ -294,11 +294,11 @@ class DamagedFilesTest {
 
         others.forEach(node -> node.open().start(GROUP, List.of()));
 
-        Await.until(copy.host().runs()::isOutdated, () -> "not noticed");
+        Await.until(copy.host().staleDetector()::isOutdated, () -> "not noticed");
         copy.close();
         copy.open().start(GROUP, List.of());
         Await.never(Duration.ofMillis(1500), () -> copy.leads(GROUP) || witness.leads(GROUP), () -> "elected");
-        assertThat(witness.host().runs().isOutdated()).isFalse();
+        assertThat(witness.host().staleDetector().isOutdated()).isFalse();
         assertThat(copy.host().hasCaughtUp(GROUP)).isFalse();
         leader.open().start(GROUP, List.of());
         Await.until(() -> copy.host().hasCaughtUp(GROUP), copy.group(GROUP)::status);
@@ -306,7 +306,7 @@ class DamagedFilesTest {
         assertThat(put()).isGreaterThan(1);
     }
 
-    /** The witness lacks the last entry, which only the leader and the shortened log held. */
+    /** The witness lacks the last entry, which only the leader and the truncated log had. */
     @Test
     void aLogThatHasLostItsEndHasNoVoteUntilItHasCaughtUp() throws IOException {
         List<TestNode> all = three();
@@ -331,7 +331,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void theOnlyCopyGoesOnWithoutItsEndAndIsNotSuspectedAgain() throws IOException {
+    void theOnlyReplicaContinuesWithoutItsLogTailAndIsNotSuspectedAgain() throws IOException {
         TestNode node = alone();
         put();
         put();
@@ -376,7 +376,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void aMemberFailsWhereTheNameOfANewSegmentCannotBeSynced() {
+    void aMemberFailsIfTheNameOfANewSegmentCannotBeSynced() {
         TestNode node = alone();
         node.disk = path -> {
             throw new IOException("planned");
@@ -396,7 +396,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void manySmallEntriesAreFlushedAlthoughTheyAreNeitherOldNorMuch() {
+    void manySmallEntriesAreFlushedBeforeTheAgeOrSizeLimit() {
         TestNode node = alone();
         GroupStateMachine<?, ?, ?> machine = ((RatisGroup<?, ?, ?>) node.group(GROUP)).machine();
         node.host().flush();

@@ -10,7 +10,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 
 class DivisionCloserTest {
-    /** Between a task's arrival and its thread's next step, the thread still looks as if it waited. */
+    /** Between a task's arrival and the thread's next step, the thread still appears to be waiting. */
     @Test
     void threadIsWokenOnlyWhenItsLogIsClosedAndWritten() {
         DataBlockingQueue<String> tasks =

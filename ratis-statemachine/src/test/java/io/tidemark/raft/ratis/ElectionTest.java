@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A running majority gets a leader. */
+/** Tests that a running majority elects a leader. */
 @Execution(ExecutionMode.CONCURRENT)
 class ElectionTest {
     private TestGroup group;
@@ -48,7 +48,7 @@ class ElectionTest {
     }
 
     @Test
-    void aCandidateThatCouldNotWriteItsVoteStandsAgain() throws IOException {
+    void aCandidateThatCouldNotWriteItsVoteCampaignsAgain() throws IOException {
         long term = term(leader);
         for (TestNode follower : followers) {
             Files.createDirectories(voteDraft(follower).resolve("in the way"));
@@ -68,7 +68,10 @@ class ElectionTest {
         return node.directory().resolve("groups/" + ID + "/current/raft-meta.tmp");
     }
 
-    /** A vote for another candidate holds the monitor, too: both would write one file, and the older term might stay. */
+    /**
+     * A vote for another candidate also holds the monitor. Without it both would write the same file, and the older
+     * term might win.
+     */
     @Test
     void aCandidateRaisesItsTermOnlyUnderTheMonitor() {
         TestNode candidate = followers.get(0);
@@ -76,7 +79,7 @@ class ElectionTest {
         Await.until(() -> ElectionTimer.stop(voter), group::states);
         CompletableFuture<Long> heldInTerm = new CompletableFuture<>();
         CompletableFuture<Void> isReleased = new CompletableFuture<>();
-        synchronized (voter) { // It answers the pre-vote only when the candidate's monitor is taken.
+        synchronized (voter) { // The voter answers the pre-vote only after the test has taken the candidate's monitor.
             leader.host().stop(ID).join();
             Await.until(() -> division(candidate).getInfo().getLeaderId() == null, () -> "no candidate");
             new Thread(() -> {
@@ -106,7 +109,10 @@ class ElectionTest {
         assertThat(group.put()).isGreaterThan(1);
     }
 
-    /** The candidate's own disk says nothing of that, and the vote takes longer than a connection may be silent. */
+    /**
+     * The candidate's own disk gives no sign of the slowness, and the vote takes longer than the connection's idle
+     * timeout.
+     */
     @Test
     void aVoterWithAVerySlowDiskIsWaitedFor() {
         TestNode voter = followers.get(1);
@@ -137,7 +143,9 @@ class ElectionTest {
                 .hasMessageContaining("one voter changes at a time");
     }
 
-    /** Ratis makes an appender for each member of the joint configuration, and then goes by the new one alone. */
+    /**
+     * Ratis creates an appender for each member of the joint configuration, and then uses only the new configuration.
+     */
     @Test
     void aMemberWhoseRemovalTheNextLeaderCompletedCanBeAddedAgain() {
         TestNode staying = followers.get(0);
@@ -160,15 +168,15 @@ class ElectionTest {
         Await.until(() -> leaving.count(ID) >= count, group::states);
     }
 
-    /** The copy may have voted for a later leader, which the third member follows. */
+    /** The stale copy may have voted for a later leader, which the third member follows. */
     @Test
-    void anOlderCopyFollowsOnlyALeaderThatTheOthersConfirm() {
+    void aStaleCopyFollowsOnlyALeaderThatTheOthersConfirm() {
         TestNode copy = followers.get(0);
         TestNode third = followers.get(1);
         copy.featureLevel = 7;
         copy.host().stop(ID).join();
         copy.host()
-                .runs()
+                .staleDetector()
                 .heard(Introduction.newBuilder()
                         .setReceiver(HandshakeListener.digest(copy.id().toString()))
                         .addReceiverRuns(1)
@@ -176,7 +184,7 @@ class ElectionTest {
         long before = group.put();
         TestNode stale = group.leader();
         TestNode other = stale == leader ? third : leader;
-        // As a leader whose clock has stood still: it doesn't notice that nobody answers.
+        // Simulates a leader whose clock has stopped: it doesn't notice that no follower answers.
         stale.host().timing().elections().lateVote(TimeUnit.SECONDS.toNanos(8), System.nanoTime());
         other.host().stop(ID).join();
 

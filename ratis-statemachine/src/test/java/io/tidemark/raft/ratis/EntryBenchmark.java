@@ -17,7 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Entries per second of one group of three in this process; run by hand. */
+/** Measures the entries per second of one three-member group in this process. Run manually. */
 final class EntryBenchmark {
     private static final GroupId GROUP = new GroupId(new UUID(5, 6));
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose only fellow is this test, over one connection. */
+/** Tests a member whose only peer is simulated by the test, over one connection. */
 class FollowerTest {
     private static final GroupId GROUP = new GroupId(new UUID(7, 8));
     private static final PeerId MEMBER = PeerId.parse("member~00000001");
@@ -133,11 +133,11 @@ class FollowerTest {
     }
 
     @Test
-    void theEventLoopGoesOnWhileAVoteHoldsTheMonitor() throws IOException {
+    void theEventLoopIsNotBlockedWhileAVoteHoldsTheMonitor() throws IOException {
         leadWithoutTimeOut();
         PatchedDivision monitor = division;
         Await.until(() -> eventLoops().pass(() -> true), () -> "the new term isn't through");
-        synchronized (monitor) { // As a vote does for its sync.
+        synchronized (monitor) { // Holds the monitor as a vote does during its fsync.
             send(RawFrame.VOTE, 2, VOTE);
             Await.until(() -> !eventLoops().pass(() -> true), () -> "the vote hasn't begun");
             send(RawFrame.APPEND, 3, HEARTBEAT);
@@ -154,7 +154,7 @@ class FollowerTest {
     }
 
     @Test
-    void whatWaitsForAHangingMemberIsBounded() throws IOException {
+    void appendsQueuedForAStalledMemberAreBounded() throws IOException {
         AppendEntriesRequestProto large = HEARTBEAT.toBuilder()
                 .addCommitInfos(CommitInfoProto.newBuilder()
                         .setServer(RaftPeerProto.newBuilder()
@@ -234,9 +234,9 @@ class FollowerTest {
     }
 
     @Test
-    void anOlderCopyOfTwoVotersVotesOnlyIfTheCandidateKnowsNoThird() throws IOException {
+    void aStaleCopyOfTwoVotersVotesOnlyIfTheCandidateKnowsNoThird() throws IOException {
         node.host()
-                .runs()
+                .staleDetector()
                 .heard(Introduction.newBuilder()
                         .setReceiver(HandshakeListener.digest(MEMBER.toString()))
                         .addReceiverRuns(1)
@@ -247,7 +247,7 @@ class FollowerTest {
     }
 
     @Test
-    void theEndOfItsLeadersConnectionMakesAMemberStandWithoutATimeOut() throws IOException {
+    void aMemberCampaignsWithoutATimeoutWhenItsLeadersConnectionCloses() throws IOException {
         leadWithoutTimeOut();
 
         socket.close();

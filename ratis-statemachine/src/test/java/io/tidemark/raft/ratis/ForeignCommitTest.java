@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose only reachable follower is this test. */
+/** Tests a leader whose only reachable follower is simulated by the test. */
 class ForeignCommitTest {
     private static final GroupId GROUP = new GroupId(new UUID(7, 8));
     private static final PeerId LEADER = PeerId.parse("leader~00000001");
@@ -65,11 +65,11 @@ class ForeignCommitTest {
     }
 
     /**
-     * The follower answers a heartbeat late: it has a later leader by then, which has committed another entry in that place.
-     * The leader of before hasn't heard of it yet, and must not take its own entry for the one that is committed.
+     * The follower answers a heartbeat late. By then it has a later leader, which has committed a different entry at
+     * that index. The old leader doesn't know that yet, and must not treat its own entry as the committed one.
      */
     @Test
-    void whatOnlyTheFollowerKnowsToBeCommittedCountsForNothing() {
+    void aFollowersCommitIndexAloneDoesNotAdvanceItsMatchIndex() {
         Await.until(() -> node.leads(GROUP), () -> "no leader");
         follower.followsAnother = true;
 
@@ -86,16 +86,19 @@ class ForeignCommitTest {
     }
 
     private static final class Follower {
-        /** Entries stay unanswered, and heartbeats are told that as many are committed. */
+        /** If set, entries stay unanswered, and heartbeat responses claim that those indexes are committed. */
         volatile boolean followsAnother;
 
-        /** Heartbeats that were told so since an entry came. */
+        /** The number of heartbeats answered with that claim since an entry arrived. */
         final AtomicInteger claims = new AtomicInteger();
 
         private final List<Socket> open = Collections.synchronizedList(new ArrayList<>());
         private volatile long lastIndex = -1;
 
-        /** From now on it follows, over new connections: what was unanswered is sent again. */
+        /**
+         * Makes the follower accept entries from now on. Its connections are closed, so that unanswered entries are
+         * resent.
+         */
         void takeAll() {
             followsAnother = false;
             List.copyOf(open).forEach(Follower::close);
@@ -126,7 +129,7 @@ class ForeignCommitTest {
                     }
                 }
             } catch (IOException e) {
-                open.remove(socket); // The leader has gone, or is to come again.
+                open.remove(socket); // The leader is gone or will reconnect.
             }
         }
 
@@ -138,7 +141,7 @@ class ForeignCommitTest {
             }
         }
 
-        /** Empty where there is none. */
+        /** Empty if the request gets no response. */
         private byte[] answer(RawFrame request) throws IOException {
             byte[] payload = request.payload().toArray();
             return switch (request.kind()) {
@@ -184,7 +187,7 @@ class ForeignCommitTest {
                     .toByteArray();
         }
 
-        /** It asks for real heartbeats. */
+        /** Declines the coalesced heartbeat, so that the leader sends full heartbeats. */
         private static byte[] coalescedHeartbeat(Pulse coalescedHeartbeat) {
             PulseAnswer.Builder answer = PulseAnswer.newBuilder();
             for (int i = 0; i < coalescedHeartbeat.getGroupsCount(); i++) {
@@ -193,7 +196,7 @@ class ForeignCommitTest {
             return answer.build().toByteArray();
         }
 
-        /** Group, term, the entry before and its term, commit index, two names, entries. */
+        /** The request has: group, term, previous index and term, commit index, two peer ids, entries. */
         private byte[] entries(ByteBuffer request) {
             long term = request.getLong(16);
             long last = request.getLong(24);

@@ -16,18 +16,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** A state machine that stores messages as a stream does: a large value, and a row that describes it. It can be made to err. */
+/**
+ * A test state machine that stores messages as a stream does: a large value and a row that describes it. Faults can be
+ * injected.
+ */
 final class Ledger implements ReplicatedStateMachine<Register.Put, Long, String> {
     static final Table INFO = new Table("info", Table.Values.SMALL);
     static final Table MESSAGES = new Table("messages", Table.Values.LARGE, INFO.name());
 
-    /** What this replica takes a message for. */
+    /** Transforms a message as this replica reads it, to simulate divergence. */
     volatile UnaryOperator<Bytes> reading = UnaryOperator.identity();
 
-    /** How this replica stores a message, as another JVM may compress it otherwise. */
+    /** Transforms a message as this replica stores it, to simulate a JVM that compresses differently. */
     volatile UnaryOperator<Bytes> packing = UnaryOperator.identity();
 
-    /** Whether it also deletes a row that doesn't exist. */
+    /** Whether apply also deletes a row that doesn't exist. */
     volatile boolean isWasteful;
 
     static long count(Reads content) {
@@ -63,7 +66,7 @@ final class Ledger implements ReplicatedStateMachine<Register.Put, Long, String>
     }
 
     @Override
-    public Map<Integer, ReplicaExtent> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> extents(Reads content) {
         Bytes first = content.get(INFO, Register.key(1));
         long count = count(content);
         return Map.of(1, new ReplicaExtent(count, count, first == null ? 0 : new BytesReader(first).i64(), false));

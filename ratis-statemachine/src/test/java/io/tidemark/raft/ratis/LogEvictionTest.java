@@ -85,7 +85,9 @@ class LogEvictionTest {
         node.close();
     }
 
-    /** A megabyte each. Returns the last one's number; one is repeated where its leader goes meanwhile. */
+    /**
+     * Writes entries of a megabyte each and returns the last one's number. An entry is retried if the leader changes.
+     */
     private static long put(List<TestNode> members, int count) {
         long last = 0;
         for (int i = 0; i < count; i++) {

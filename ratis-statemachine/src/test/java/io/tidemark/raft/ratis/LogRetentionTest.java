@@ -20,12 +20,12 @@ class LogRetentionTest {
         LogRetention log = new LogRetention(() -> LongStream.iterate(start, first -> first < 200, first -> first + 10)
                 .mapToObj(first -> new Segment(first, first + 9, 1000))
                 .toList());
-        log.look(new State(start, durable, held, filling));
+        log.check(new State(start, durable, held, filling));
         return log;
     }
 
     @Test
-    void allButTheLastEntryGoesWhereNobodyLacksAnything() {
+    void allButTheLastEntryIsPurgedIfNoMemberLags() {
         LogRetention log = log(0, 100, Map.of("b", 120L, "c", 100L), NOBODY);
 
         assertThat(log.purgeIndex()).isEqualTo(99);
@@ -33,7 +33,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void whatAMemberLacksStays() {
+    void entriesThatAMemberLacksAreRetained() {
         LogRetention log = log(0, 100, Map.of("b", 120L, "c", 35L), NOBODY);
 
         assertThat(log.purgeIndex()).isEqualTo(34);
@@ -41,7 +41,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void nothingGoesWhileAMemberIsUnknown() {
+    void nothingIsPurgedWhileAMembersProgressIsUnknown() {
         assertThat(log(40, 100, Map.of("b", 120L, "c", -1L), NOBODY).purgeIndex())
                 .isNegative();
     }
@@ -64,26 +64,26 @@ class LogRetentionTest {
         assertThat(log.purgeIndex()).isEqualTo(99);
         assertThat(log.giveUpFarthest()).isFalse();
 
-        log.look(new State(100, 150, Map.of("b", 60L, "c", 120L), NOBODY));
+        log.check(new State(100, 150, Map.of("b", 60L, "c", 120L), NOBODY));
         assertThat(log.purgeIndex()).isEqualTo(119);
     }
 
     @Test
-    void aMemberThatIsBeingFilledGoesOnFromTheLog() {
+    void theLogIsRetainedForAMemberThatIsReceivingASnapshot() {
         LogRetention log = log(40, 100, Map.of("b", 120L, "c", 5L), 62);
 
         assertThat(log.purgeIndex()).isEqualTo(61);
         assertThat(log.giveUpFilling()).isTrue();
         assertThat(log.purgeIndex()).isEqualTo(99);
 
-        log.look(new State(40, 150, Map.of("b", 160L, "c", 5L), 62));
+        log.check(new State(40, 150, Map.of("b", 160L, "c", 5L), 62));
         assertThat(log.purgeIndex()).isEqualTo(149);
-        log.look(new State(40, 150, Map.of("b", 160L, "c", 5L), 130));
+        log.check(new State(40, 150, Map.of("b", 160L, "c", 5L), 130));
         assertThat(log.purgeIndex()).isEqualTo(129);
     }
 
     @Test
-    void theLargestLogGoesFirstWhereAllAreTooMuch() {
+    void theLargestLogIsGivenUpFirstIfTheTotalExceedsTheLimit() {
         LogRetention small = log(0, 100, Map.of("b", 85L), NOBODY);
         LogRetention large = log(0, 150, Map.of("b", 20L), NOBODY);
         LogRetention filling = log(0, 100, Map.of("b", 100L), 50);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a node needs for groups that have nothing to do. */
+/** Tests the resources that a node needs for idle groups. */
 @Isolated("measures the whole process")
 class ManyGroupsTest {
     private static final int GROUPS = 40;
@@ -27,7 +27,7 @@ class ManyGroupsTest {
                 >> 20;
     }
 
-    /** A node's capacity is reckoned with this. */
+    /** A node's capacity is calculated from this figure. */
     @Test
     void aGroupHoldsTwoMegabytesOfDirectMemoryUntilItStops(@TempDir Path directory) {
         try (TestNode node = new TestNode(new PeerId("many", "00000001"), directory, new HashMap<>()).open()) {

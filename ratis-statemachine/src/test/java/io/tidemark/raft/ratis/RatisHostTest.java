@@ -83,7 +83,7 @@ class RatisHostTest {
     }
 
     @Test
-    void theLeaderAppliesWhatTheLogHoldsAndNotWhatWasProposed() {
+    void theLeaderAppliesTheLoggedBytesRatherThanTheProposedObject() {
         Group<Register.Put, Long> group = found();
         node.register.decoding = bytes -> Register.Put.of("as decoded");
 
@@ -95,7 +95,7 @@ class RatisHostTest {
     }
 
     @Test
-    void readSeesWhatWasAcknowledged() {
+    void readSeesAcknowledgedWrites() {
         Group<Register.Put, Long> group = found();
         Await.result(group.propose(Register.Put.of("a")));
 
@@ -105,7 +105,7 @@ class RatisHostTest {
     }
 
     @Test
-    void contentIsKnownOfARunningGroupAndChangesWithEachCommand() {
+    void theContentSummaryOfARunningGroupChangesWithEachCommand() {
         Group<Register.Put, Long> group = found();
         Await.result(group.propose(Register.Put.of("a")));
         GroupContent before = node.host().content(GROUP).orElseThrow();
@@ -141,7 +141,7 @@ class RatisHostTest {
         Await.result(asking);
     }
 
-    /** It would depose a group's only voter after a pause of the JVM. */
+    /** The monitor would depose a group's only voter after a JVM pause. */
     @Test
     void ratisPauseMonitorDoesNotRun() {
         found();
@@ -152,7 +152,7 @@ class RatisHostTest {
                 () -> "it runs");
     }
 
-    /** Ratis itself takes a second for each: eight, where this takes a fraction of one. */
+    /** Ratis alone takes a second per stop, so eight in total; this takes a fraction of a second. */
     @Test
     void stoppingDoesNotWaitForTheThreadOfTheLog() {
         long stopping = 0;
@@ -169,7 +169,7 @@ class RatisHostTest {
     }
 
     @Test
-    void restartGoesOnWhereItWas() {
+    void restartResumesFromThePreviousState() {
         Group<Register.Put, Long> group = found();
         for (int i = 1; i <= 20; i++) {
             Await.result(group.propose(Register.Put.of("m" + i)));
@@ -199,13 +199,13 @@ class RatisHostTest {
         Await.until(() -> node.leads(GROUP), again::leadership);
 
         assertThat(node.register.commands.get()).isEqualTo(20);
-        // On a busy machine the only voter may stand twice, and lead in another term then.
+        // On a busy machine the only voter may campaign twice, and then leads in a different term.
         long next = Await.available(() -> Await.result(again.propose(Register.Put.of("next"))), again::leadership);
         assertThat(next).isEqualTo(21);
     }
 
     @Test
-    void damagedLogKeepsItsGroupOutAndNoOther() throws IOException {
+    void corruptLogKeepsOnlyItsOwnGroupFromStarting() throws IOException {
         GroupId other = new GroupId(new UUID(1, 3));
         node.start(other, List.of(node.peer()));
         Group<Register.Put, Long> group = found();
@@ -246,7 +246,7 @@ class RatisHostTest {
     }
 
     @Test
-    void snapshotIsWhatWasFlushedAndPurgesTheLog() throws IOException {
+    void theFlushedStateIsTheSnapshotAndPurgesTheLog() throws IOException {
         Group<Register.Put, Long> group = found();
         Bytes large = Bytes.wrap(new byte[1 << 20]);
         for (int i = 0; i < 60; i++) {
@@ -273,7 +273,7 @@ class RatisHostTest {
     }
 
     @Test
-    void commandOfTheLargestSizeIsTaken() {
+    void commandOfTheLargestSizeIsAccepted() {
         Group<Register.Put, Long> group = found();
 
         var command = new Register.Put(Bytes.wrap(new byte[ProposalQueue.COMMAND_BYTES_MAX]));
@@ -325,7 +325,7 @@ class RatisHostTest {
         Await.until(() -> node.leads(other), () -> "other group");
     }
 
-    /** Ratis closes the division itself, and it can't be opened again before the cause is gone: as with a full disk. */
+    /** Ratis closes the division itself, and it can't be reopened until the cause is gone, as with a full disk. */
     @Test
     void memberWhoseLogFailedRunsAgainOnceItCan() throws IOException {
         Group<Register.Put, Long> group = found();
@@ -346,7 +346,9 @@ class RatisHostTest {
         assertThat(node.count(GROUP)).isGreaterThan(1);
     }
 
-    /** Large enough for several segments. */
+    /**
+     * Proposes a large command, so that repeated calls fill several segments. Returns whether the proposal was refused.
+     */
     private static boolean fails(Group<Register.Put, Long> group) {
         try {
             Await.result(group.propose(new Register.Put(Bytes.wrap(new byte[1 << 20]))));
@@ -356,7 +358,7 @@ class RatisHostTest {
         }
     }
 
-    /** The log's buffer grows with the entries: what is written is read back by the next start. */
+    /** The log's buffer grows with the entries; the next start reads back everything that was written. */
     @Test
     void entriesOfAllSizesAreAppended() {
         Group<Register.Put, Long> group = found();
@@ -385,7 +387,7 @@ class RatisHostTest {
     }
 
     @Test
-    void destroyedGroupLeavesNothingAndMayNotBeFormedByHalf() throws IOException {
+    void destroyedGroupLeavesNoData() throws IOException {
         Group<Register.Put, Long> group = found();
         Await.result(group.propose(Register.Put.of("a")));
 
@@ -443,7 +445,7 @@ class RatisHostTest {
     }
 
     @Test
-    void contentThatCannotBeReadWhenTheGroupOpensKeepsTheMemberOut() {
+    void contentThatIsUnreadableOnOpeningKeepsTheMemberFromStarting() {
         Await.result(found().propose(Register.Put.of("unreadable")));
         node.close();
         node.open();
@@ -455,9 +457,9 @@ class RatisHostTest {
         }
     }
 
-    /** Also after a restart: what can't be read may look sound to the log's examination. */
+    /** Even after a restart: unreadable content may go unnoticed by the log verification. */
     @Test
-    void contentThatCannotBeReadKeepsTheMemberOutUntilItHasLeft() {
+    void unreadableContentKeepsTheMemberFromStartingUntilItHasLeft() {
         Group<Register.Put, Long> group = found();
         group.propose(Register.Put.of("rotten"));
         Await.until(() -> node.host().damaged().containsKey(GROUP), group::leadership);
@@ -474,7 +476,7 @@ class RatisHostTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"?", "\u00ff\u00fe", "term=\\u00"})
-    void memberWhoseTermAndVoteCannotBeReadLeavesAllTheSame(String bytes) throws IOException {
+    void memberWhoseTermAndVoteCannotBeReadCanStillLeave(String bytes) throws IOException {
         found();
         node.close();
         Path meta = node.directory().resolve("groups/" + GROUP + "/current/raft-meta");
@@ -526,7 +528,7 @@ class RatisHostTest {
     }
 
     @Test
-    void anErrorDoesNotEndTheUpkeep() {
+    void anErrorDoesNotStopThePeriodicUpkeep() {
         AtomicInteger looks = new AtomicInteger();
 
         node.disk = new Disk() {

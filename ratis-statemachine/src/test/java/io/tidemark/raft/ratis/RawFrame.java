@@ -9,7 +9,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** What tests that are a node themselves send over the connections between members, and get. */
+/** A frame of the Raft wire protocol, for tests that simulate a node. */
 record RawFrame(int kind, long number, Bytes payload) {
     static final int APPEND = 2;
     static final int VOTE = 3;
@@ -42,7 +42,7 @@ record RawFrame(int kind, long number, Bytes payload) {
         out.write(payload.toArray());
     }
 
-    /** Greets the node that was dialled. */
+    /** Performs the dialling side of the handshake. */
     static void greet(DataOutputStream out, DataInputStream in) throws IOException {
         byte[] nonce = ClusterSecret.nonce();
         new RawFrame(HELLO, 1, VERSION.concat(Bytes.wrap(nonce))).write(out);
@@ -54,7 +54,7 @@ record RawFrame(int kind, long number, Bytes payload) {
         read(in); // The node's introduction.
     }
 
-    /** Answers the greeting of a node that dials. */
+    /** Performs the accepting side of the handshake. */
     static void welcome(DataOutputStream out, DataInputStream in) throws IOException {
         byte[] hello = read(in).payload.toArray();
         byte[] theirs = Arrays.copyOfRange(hello, VERSION.size(), hello.length);

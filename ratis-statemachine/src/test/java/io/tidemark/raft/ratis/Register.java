@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine that numbers what it is given: the smallest one whose order can be seen. */
+/** A minimal test state machine that numbers its commands, which makes their order observable. */
 public final class Register implements ReplicatedStateMachine<Register.Put, Long, String>, GroupListener<Long, String> {
     /** Stores a payload under the next number. */
     public record Put(Bytes payload) implements Command {
@@ -42,7 +42,7 @@ public final class Register implements ReplicatedStateMachine<Register.Put, Long
     final AtomicLong leadingTerm = new AtomicLong(-1);
     volatile @Nullable Throwable failure;
 
-    /** Closed, it lets nothing be applied. */
+    /** Apply blocks while this latch is closed. */
     volatile CountDownLatch gate = new CountDownLatch(0);
 
     volatile Function<Bytes, Put> decoding = Put::new;

@@ -45,7 +45,7 @@ class SnapshotDiffTest {
     private final MemoryStore own = new MemoryStore();
     private SplittableRandom random = new SplittableRandom(1);
 
-    /** Questions fail that often, of a hundred; their answers may be lost, too. */
+    /** The percentage of requests that fail; their responses may be lost too. */
     private int lossPercent;
 
     private final SnapshotSender donor = new SnapshotSender(
@@ -93,7 +93,7 @@ class SnapshotDiffTest {
         new AppliedPosition(index, 1, index, 7).write(batch);
     }
 
-    /** So many blocks, and ten rows of the index for each. */
+    /** Writes the given number of blocks, with ten index rows each. */
     private void fill(MemoryStore store, long blocks, int blockBytes) {
         GroupStore range = store.open(GROUP.toString());
         WriteBatch batch = range.batch();
@@ -107,7 +107,9 @@ class SnapshotDiffTest {
         range.write(batch);
     }
 
-    /** What a member does that goes on alone: it appends, deletes from the front and in between, and writes anew. */
+    /**
+     * Simulates a member that advances on its own: it appends, deletes at the front and in the middle, and rewrites.
+     */
     private void resume(MemoryStore store, long blocks) {
         GroupStore range = store.open(GROUP.toString());
         WriteBatch batch = range.batch();
@@ -127,7 +129,7 @@ class SnapshotDiffTest {
                 case 4 -> {
                     Bytes info = batch.get(BLOCK_INFO, key(block));
                     if (info != null) {
-                        // Some of its messages are gone, and the block is as it was.
+                        // Some of the block's messages are deleted, but the block itself is unchanged.
                         batch.put(BLOCK_INFO, key(block), info.slice(0, 8).concat(value(1)));
                     }
                 }
@@ -143,7 +145,7 @@ class SnapshotDiffTest {
         String owner = GROUP.toString();
         try (SnapshotSenderClient link = new SnapshotSenderClient(transfer, DONOR, GROUP, () -> true)) {
             link.begin(0);
-            // What the donor's member does meanwhile isn't seen.
+            // The donor's later changes must not be visible.
             View before = theirs.open(owner).view();
             resume(theirs, 100);
             if (isWhole) {
@@ -152,7 +154,7 @@ class SnapshotDiffTest {
                     staged.commit();
                 }
             } else {
-                try (StagedRange staged = own.amend(owner);
+                try (StagedRange staged = own.stageChanges(owner);
                         View view = own.open(owner).view()) {
                     new SnapshotDiff(link, TABLES, view, staged, true).run();
                     staged.commit();
@@ -166,7 +168,7 @@ class SnapshotDiffTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void aRangeBecomesTheSameWhateverBothHeld(long seed) throws InterruptedException {
+    void aRangeEqualsTheDonorsRegardlessOfTheInitialContents(long seed) throws InterruptedException {
         random = new SplittableRandom(seed);
         long blocks = 1L + random.nextInt(200);
         int blockBytes = 1 + random.nextInt(20_000);
@@ -188,7 +190,7 @@ class SnapshotDiffTest {
     }
 
     @Test
-    void onlyWhatDiffersIsSent() throws InterruptedException {
+    void onlyDifferencesAreSent() throws InterruptedException {
         fill(theirs, 500, 100_000);
         long all = mirror(true);
         assertThat(all).isBetween(50_000_000L, 52_000_000L);
@@ -210,9 +212,9 @@ class SnapshotDiffTest {
         assertThat(mirror(false)).isBetween(2_100_000L, 2_900_000L);
     }
 
-    /** A staged range keeps what one donor gave, and goes on with the next. */
+    /** A staged range keeps the data from one donor, and the transfer continues with the next. */
     @Test
-    void aWholeContentIsGoneOnWithWhereItsDonorWasLost() throws InterruptedException {
+    void aFullSnapshotResumesAfterItsDonorIsLost() throws InterruptedException {
         fill(theirs, 200, 100_000);
         try (StagedRange staged = own.stage(GROUP.toString())) {
             List<Long> received = new ArrayList<>();
@@ -260,7 +262,7 @@ class SnapshotDiffTest {
                 .isEqualTo(GroupContent.of(theirs.open(GROUP.toString()), TABLES));
     }
 
-    /** Runs something after so many writes. */
+    /** Runs an action after a given number of writes. */
     private static final class EndingRange implements StagedRange {
         private final StagedRange staged;
         private final Runnable end;

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class SoleVoterTest {
     private static final GroupId GROUP = new GroupId(new UUID(11, 12));
 
-    /** Long enough for an entry that doesn't wait. */
+    /** Long enough for an entry that isn't blocked to complete. */
     private static final Duration A_LOOK = Duration.ofMillis(150);
 
     @TempDir
@@ -68,7 +68,7 @@ class SoleVoterTest {
     @AfterEach
     void close() {
         Await.result(CompletableFuture.allOf(nodes.values().stream()
-                .map(node -> aside(() -> {
+                .map(node -> blockingExecutor(() -> {
                     node.close();
                     return node;
                 }))
@@ -126,7 +126,7 @@ class SoleVoterTest {
     }
 
     @Test
-    void votersComeAndGoWhileOneEntryFollowsTheOther() {
+    void votersAreAddedAndRemovedDuringContinuousWrites() {
         List<TestNode> others = List.of(open(2), open(3));
         others.forEach(node -> node.start(GROUP, List.of()));
         List<Peer> one = List.of(first.peer());
@@ -136,7 +136,7 @@ class SoleVoterTest {
                 List.of(first.peer(), new Peer(three.get(1).id(), three.get(1).address(), Peer.Kind.LISTENER));
         Map<Long, String> answered = new ConcurrentHashMap<>();
         AtomicBoolean isOver = new AtomicBoolean();
-        CompletableFuture<?> load = aside(() -> {
+        CompletableFuture<?> load = blockingExecutor(() -> {
             for (int i = 0; !isOver.get(); i++) {
                 String text = "entry " + i;
                 long number = Await.available(
@@ -168,7 +168,7 @@ class SoleVoterTest {
     }
 
     @Test
-    void whoWasTheOnlyVoterCommitsNothingAloneAnyMore() {
+    void aFormerSoleVoterNoLongerCommitsAlone() {
         TestNode second = open(2);
         second.start(GROUP, List.of());
         change(List.of(first.peer()), List.of(first.peer(), second.peer()));
@@ -195,7 +195,7 @@ class SoleVoterTest {
         }
     }
 
-    /** A busy machine may cost a leader meanwhile. */
+    /** On a busy machine the leader may change in the meantime. */
     private void change(List<Peer> expected, List<Peer> wanted) {
         Await.available(
                 () -> {
@@ -207,7 +207,7 @@ class SoleVoterTest {
                 this::states);
     }
 
-    /** The first node where none leads: it refuses then. */
+    /** If there is no leader, returns the first node, which then rejects requests. */
     private TestNode leader() {
         return nodes.values().stream()
                 .filter(node -> node.leads(GROUP))
@@ -233,11 +233,11 @@ class SoleVoterTest {
                 .toList();
     }
 
-    private static <T> CompletableFuture<T> aside(Supplier<T> work) {
+    private static <T> CompletableFuture<T> blockingExecutor(Supplier<T> work) {
         return CompletableFuture.supplyAsync(work, task -> new Thread(task, "aside").start());
     }
 
-    /** While the log has nothing to write. */
+    /** Must be called while the log has nothing to write. */
     private HeldSegment holdSegment() throws IOException {
         Object worker = value(field(log().getClass(), "fileLogWorker"), log());
         HeldSegment held = new HeldSegment(
@@ -252,7 +252,7 @@ class SoleVoterTest {
         final CompletableFuture<Boolean> succeeds = new CompletableFuture<>();
     }
 
-    /** Stands before the segment that the log writes to, and lets a sync return only when the test says so. */
+    /** Wraps the log's open segment and blocks each fsync until the test releases it. */
     private static final class HeldSegment extends SegmentedRaftLogOutputStream {
         private final SegmentedRaftLogOutputStream real;
         private final Queue<Sync> held = new ConcurrentLinkedQueue<>();

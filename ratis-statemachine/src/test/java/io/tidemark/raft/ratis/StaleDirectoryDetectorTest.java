@@ -48,27 +48,27 @@ class StaleDirectoryDetectorTest {
         RatisHost witness = new TestNode(WITNESS, directory, nodes).open().host();
         Path file = copy.directory().resolve("runs");
         String snapshot = Files.readString(file);
-        long then = copy.host().runs().progress().getRun();
+        long then = copy.host().staleDetector().progress().getRun();
         Await.until(
                 () -> {
                     copy.host().reach(WITNESS, witness.address());
-                    return toCopy(witness.runs()).getReceiverRunsCount() > 0;
+                    return toCopy(witness.staleDetector()).getReceiverRunsCount() > 0;
                 },
                 () -> "they have not met");
         Await.until(
                 () -> {
                     copy.host().reach(WITNESS, witness.address());
                     copy.host().advanceRun();
-                    return toCopy(witness.runs()).getReceiverRuns(0) > then;
+                    return toCopy(witness.staleDetector()).getReceiverRuns(0) > then;
                 },
                 () -> "no progress was told");
         copy.close();
 
         StaleDirectoryDetector restarted = start(COPY);
-        restarted.heard(toCopy(witness.runs()));
+        restarted.heard(toCopy(witness.staleDetector()));
         Files.writeString(file, snapshot);
         StaleDirectoryDetector restored = start(COPY);
-        restored.heard(toCopy(witness.runs()));
+        restored.heard(toCopy(witness.staleDetector()));
 
         assertThat(restarted.isOutdated()).isFalse();
         assertThat(restored.isOutdated()).isTrue();

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose disk answers nothing or is full, while those of the others work. */
+/** Tests a leader whose disk is stalled or full while the other members' disks work. */
 class StalledLeaderTest {
     private static final GroupId GROUP = new GroupId(new UUID(8, 9));
     private static final PeerId STALLED = PeerId.parse("stalled~00000001");
 
-    /** Ratis runs what is noted under this name on a log's thread, before it takes the first task. */
+    /** Ratis runs code injected under this name on a log's writer thread, before that thread takes its first task. */
     private static final String LOG_THREAD_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
     private final CountDownLatch diskAnswers = new CountDownLatch(1);
@@ -37,7 +37,7 @@ class StalledLeaderTest {
     }
 
     @Test
-    void handsOverToAnotherOne(@TempDir Path directory) {
+    void aLeaderWithAStalledDiskTransfersLeadership(@TempDir Path directory) {
         CodeInjectionForTesting.put(LOG_THREAD_BEGINS, (local, remote, arguments) -> {
             if (String.valueOf(local).equals(STALLED.toString())) {
                 try {
@@ -55,7 +55,7 @@ class StalledLeaderTest {
         List<Peer> initialMembers = nodes.stream().map(TestNode::peer).toList();
         nodes.forEach(node -> node.start(GROUP, initialMembers));
 
-        // The first founder stands first, and can't commit so much as its own first entry.
+        // The first initial member campaigns first, and can't commit even its own first entry.
         Await.until(
                 () -> nodes.stream().skip(1).anyMatch(node -> node.leads(GROUP)),
                 () -> nodes.stream().map(node -> node.group(GROUP).leadership()).toList());
@@ -74,7 +74,7 @@ class StalledLeaderTest {
     }
 
     @Test
-    void handsOverWhereOnlyItsOwnDiskIsFull(@TempDir Path directory) {
+    void aLeaderTransfersLeadershipIfOnlyItsOwnDiskIsFull(@TempDir Path directory) {
         Map<PeerId, TestNode> known = new ConcurrentHashMap<>();
         for (String name : List.of("a~00000001", "b~00000001", "c~00000001")) {
             nodes.add(new TestNode(PeerId.parse(name), directory, known).open());

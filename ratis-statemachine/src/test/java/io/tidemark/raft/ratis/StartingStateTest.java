@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A group begins with a seed that no entry tells of; its log still begins at 0. */
+/** Tests groups that start from a seed, which isn't in the log although the log starts at index 0. */
 @Execution(ExecutionMode.CONCURRENT)
 class StartingStateTest {
     private static final Seed SEED = new Seed() {
@@ -82,7 +82,7 @@ class StartingStateTest {
         assertHoldsTheSeed(joining);
     }
 
-    /** As many as a donor takes at once. */
+    /** Sends the step for the maximum number of concurrent transfers that a donor accepts. */
     private static void transfers(TestNode donor, RangeRequest.Step step) {
         for (int transfer = 1; transfer <= 8; transfer++) {
             RangeRequest request = RangeRequest.newBuilder()
@@ -95,7 +95,7 @@ class StartingStateTest {
     }
 
     @Test
-    void aInitialMemberThatComesWithoutTheSeedGetsASnapshot() {
+    void anInitialMemberThatStartsWithoutTheSeedGetsASnapshot() {
         group.nodes.subList(0, 2).forEach(node -> found(node, group.peers));
         group.put();
         TestNode restored = group.nodes.get(2);
@@ -123,7 +123,7 @@ class StartingStateTest {
         assertHoldsTheSeed(empty);
     }
 
-    /** The snapshot of a donor that lags, and the entries after it, would name the member that it was before. */
+    /** The snapshot of a lagging donor, and the entries after it, would include the member's earlier membership. */
     @Test
     void aMemberThatIsAddedAgainInstallsNothingFromBeforeItsRemoval() {
         group.form();

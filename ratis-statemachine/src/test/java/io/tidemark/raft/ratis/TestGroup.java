@@ -21,7 +21,7 @@ public final class TestGroup implements AutoCloseable {
     public final List<TestNode> nodes;
     public final List<Peer> peers;
 
-    /** The nodes are open, and none has started the group. */
+    /** Opens the nodes without starting the group. */
     public TestGroup(Path directory, int count) {
         Map<PeerId, TestNode> all = new ConcurrentHashMap<>();
         nodes = IntStream.rangeClosed(1, count)
@@ -30,7 +30,7 @@ public final class TestGroup implements AutoCloseable {
         peers = nodes.stream().map(TestNode::peer).toList();
     }
 
-    /** All nodes found the group, and apply a first command. */
+    /** Bootstraps the group on all nodes and applies a first command. */
     public TestGroup form() {
         nodes.forEach(node -> node.start(ID, peers));
         put();
@@ -47,7 +47,7 @@ public final class TestGroup implements AutoCloseable {
         return nodes.stream().filter(node -> node != one).toList();
     }
 
-    /** The number that it was stored under. It is repeated if its leader goes meanwhile. */
+    /** Proposes a command and returns the number under which it was stored. Retries if the leader changes. */
     public long put() {
         return Await.available(() -> Await.result(leader().group(ID).propose(Register.Put.of("m"))), this::states);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A host that can be closed and opened again; its store outlives it. */
 public final class TestNode implements SnapshotTransport, ClusterFacts, AutoCloseable {
-    /** What nodes without credentials know. */
+    /** The secret of nodes without credentials. */
     static final ClusterSecret OPEN = ClusterSecret.of("c", List.of(ClusterSecret.Credentials.NONE));
 
     private final PeerId id;
@@ -45,23 +45,23 @@ public final class TestNode implements SnapshotTransport, ClusterFacts, AutoClos
     volatile long clockErrorNanos;
     public volatile Runnable beforeLogSync = () -> {};
 
-    /** The last entry that a donor had to hold, at most, when this node asked one. */
+    /** The highest minimum index that this node has requested from a donor. */
     volatile long minIndexAsked = -1;
 
-    /** What the host is opened with next; by default {@link #store()}. */
+    /** The store for the host's next opening; by default {@link #store()}. */
     Store opensWith;
 
     List<Table> tables = List.of(RaftTables.GROUP_STATE, Register.ROWS);
 
     final CompletableFuture<String> tooOld = new CompletableFuture<>();
 
-    /** At most so much is free on the disk. */
+    /** An upper limit on the disk's reported free space. */
     volatile long freeBytes = Long.MAX_VALUE;
 
-    /** Whether what is started next can be opened. */
+    /** Whether the state machine that is started next can be opened. */
     boolean opens = true;
 
-    /** So many questions for content fail. */
+    /** The number of snapshot requests that will fail. */
     final AtomicInteger failures = new AtomicInteger();
 
     TestNode(PeerId id, Path directory, Map<PeerId, TestNode> nodes) {
@@ -78,8 +78,8 @@ public final class TestNode implements SnapshotTransport, ClusterFacts, AutoClos
     }
 
     @Override
-    public Map<Integer, ReplicaExtent> holdings(Reads content) {
-        return tables.contains(Ledger.INFO) ? new Ledger().holdings(content) : Map.of();
+    public Map<Integer, ReplicaExtent> extents(Reads content) {
+        return tables.contains(Ledger.INFO) ? new Ledger().extents(content) : Map.of();
     }
 
     Path directory() {
@@ -109,7 +109,7 @@ public final class TestNode implements SnapshotTransport, ClusterFacts, AutoClos
         return openOn(0);
     }
 
-    /** On a port of the test's choice; 0 is one of its own. Another's connection may have that one for the moment. */
+    /** Opens on the given port, or on the node's own if 0. Another connection may be using that port for a moment. */
     TestNode openOn(int port) {
         RatisConfig config = new RatisConfig(directory, id, "127.0.0.1", port, "127.0.0.1", OPEN, null, tables, this);
         Await.until(() -> opens(config), () -> "port " + port + " is in use");
@@ -154,7 +154,7 @@ public final class TestNode implements SnapshotTransport, ClusterFacts, AutoClos
         return Await.result(host().start(new GroupSpec<>(group, "G", initialMembers, register, register)));
     }
 
-    @SuppressWarnings("unchecked") // All groups here are of one kind.
+    @SuppressWarnings("unchecked") // All test groups have the same types.
     public Group<Register.Put, Long> group(GroupId group) {
         return (Group<Register.Put, Long>) host().find(group).orElseThrow();
     }

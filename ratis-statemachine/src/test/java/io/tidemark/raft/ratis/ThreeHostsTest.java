@@ -98,12 +98,14 @@ class ThreeHostsTest {
         return put(Register.Put.of(text));
     }
 
-    /** The number it was stored under; a busy machine may cost a leader or two meanwhile. */
+    /**
+     * Returns the number under which the command was stored. On a busy machine the leader may change in the meantime.
+     */
     private long put(Register.Put command) {
         return Await.available(() -> Await.result(leader().group(GROUP).propose(command)), this::states);
     }
 
-    /** Asked again of the next leader where one goes meanwhile, unless the change was made all the same. */
+    /** Retries on the next leader if the leader changes, unless the change already took effect. */
     private void change(List<Peer> expected, List<Peer> wanted) {
         Await.available(
                 () -> {
@@ -123,9 +125,9 @@ class ThreeHostsTest {
         Await.until(() -> node.count(GROUP) == count, this::states);
     }
 
-    /** A vote that a power cut undoes may be given twice in one term. */
+    /** A vote that a power loss undoes could be granted twice in one term. */
     @Test
-    void noVoteLeavesBeforeItIsDurable() {
+    void noVoteIsSentBeforeItIsDurable() {
         members.forEach(node -> node.disk = path -> {
             if (Files.isDirectory(path) && GroupFiles.RaftMeta.read(path).term() > 0) {
                 throw new IOException("no name in " + path + " is durable");
@@ -150,7 +152,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void allMembersApplyTheSame() {
+    void allMembersApplyTheSameCommands() {
         form();
 
         long last = 0;
@@ -166,9 +168,12 @@ class ThreeHostsTest {
         }
     }
 
-    /** Nothing but pulses keeps them from it; a busy machine may cost a leader or two before. */
+    /**
+     * Only coalesced heartbeats keep the followers from campaigning. On a busy machine the leader may change
+     * beforehand.
+     */
     @Test
-    void followersOfAnIdleLeaderDoNotStand() {
+    void followersOfAnIdleLeaderDoNotCampaign() {
         form();
         long last = put("m");
         members.forEach(node -> awaitCount(node, last));
@@ -198,7 +203,7 @@ class ThreeHostsTest {
         Await.until(() -> refusesWithTheLeadersName(follower()), this::states);
     }
 
-    /** False also where the leader changed meanwhile. */
+    /** Also false if the leader changed in the meantime. */
     private boolean refusesWithTheLeadersName(TestNode follower) {
         try {
             Await.result(follower.group(GROUP).read()).close();
@@ -215,7 +220,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void readOnTheLeaderSeesWhatWasAcknowledged() {
+    void readOnTheLeaderSeesAcknowledgedWrites() {
         form();
         long number = put("a");
 
@@ -233,7 +238,7 @@ class ThreeHostsTest {
         assertThat(entries).isLessThan(1000);
     }
 
-    /** In how many entries its leader put so many commands. */
+    /** The number of entries into which the leader batched the commands. */
     private static int entriesOf(TestNode leader, int commands) {
         int before = leader.register.entries.get();
         List<CompletableFuture<Long>> replies = new ArrayList<>();
@@ -259,7 +264,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void aInitialMemberThatComesAfterTheLeaderIsLostMakesAMajorityWithTheOtherOne() {
+    void anInitialMemberThatStartsAfterTheLeaderIsLostCompletesAMajority() {
         members.subList(0, 2).forEach(node -> node.start(GROUP, initialMembers));
         long last = put("a");
         members.subList(0, 2).forEach(node -> awaitCount(node, last));
@@ -272,7 +277,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void proposalsInFlightWhenTheLeaderGoesHaveAnAnswer() {
+    void proposalsInFlightCompleteWhenTheLeaderStops() {
         TestNode first = form();
         Group<Register.Put, Long> group = first.group(GROUP);
         List<CompletableFuture<Long>> replies = new ArrayList<>();
@@ -290,7 +295,7 @@ class ThreeHostsTest {
         assertThat(next).isGreaterThan(acknowledged);
     }
 
-    /** Closes a follower, and has the others write that much meanwhile. */
+    /** Closes a follower, then has the others write the given amount. */
     private TestNode leaveBehind(int megabytes) {
         TestNode away = follower();
         away.close();
@@ -305,7 +310,7 @@ class ThreeHostsTest {
         return members.stream().filter(TestNode::isOpen).toList();
     }
 
-    /** Their logs go, as far as nobody here needs them. */
+    /** Fills the disks, so that the logs are purged as far as the running members allow. */
     private void fillDisks() {
         fillDisks(20);
     }
@@ -346,7 +351,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void memberThatWasAwayForLongIsFilledFromAnother() {
+    void memberThatWasOfflineForLongCatchesUpBySnapshot() {
         form();
         put("a");
         TestNode away = leaveBehind(60);
@@ -356,12 +361,15 @@ class ThreeHostsTest {
         away.start(GROUP, initialMembers);
 
         awaitCount(away, put("while it is filled"));
-        // The content shows a moment before the listener is told.
+        // The content becomes visible shortly before the listener is notified.
         Await.until(() -> away.register.replacements.get() > 0, this::states);
         awaitCount(away, put("after"));
     }
 
-    /** Each term begins a segment, so a log often begins right after the last entry of a member that has missed an election. */
+    /**
+     * Each term starts a segment, so a log often begins right after the last entry of a member that has missed an
+     * election.
+     */
     @Test
     void memberWhoseSnapshotEndsWhereTheLeadersLogBeginsCatchesUp() {
         form();
@@ -385,7 +393,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void memberIsFilledAlthoughItsFirstDonorsFail() {
+    void memberGetsASnapshotAlthoughItsFirstDonorsFail() {
         form();
         put("a");
         TestNode away = leaveBehind(60);
@@ -409,7 +417,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void memberIsAddedAndAnotherTakenOut() {
+    void memberIsAddedAndAnotherRemoved() {
         form();
         put("a");
         TestNode fourth = new TestNode(new PeerId("n4", "00000004"), directory, nodes).open();
@@ -431,10 +439,13 @@ class ThreeHostsTest {
                         three.stream().map(Peer::id).toList());
     }
 
-    /** It has the address of the peer that the others still list, and would elect a leader without what was committed. */
+    /**
+     * The node has the address of a peer that the others still list, and could otherwise elect a leader that lacks
+     * committed entries.
+     */
     @Test
-    void nodeThatLostItsDiskAnswersNothingForThePeerThatItWas() {
-        // Whoever of the first two leads when the disk is lost: both have what was acknowledged.
+    void nodeThatLostItsDiskDoesNotAnswerForItsFormerPeerId() {
+        // Either of the first two nodes may be the leader when the disk is lost: both have all acknowledged entries.
         TestNode leader = form();
         List<TestNode> others = members.stream().filter(node -> node != leader).toList();
         TestNode lost = others.get(0);
@@ -458,7 +469,7 @@ class ThreeHostsTest {
         awaitCount(behind, acknowledged);
     }
 
-    /** One of two others listens before it votes; when the leader dies, both are needed. */
+    /** One of the two followers is a listener before it becomes a voter; when the leader dies, both are needed. */
     @Test
     void listenerThatWasPromotedVotes() {
         TestNode first = members.get(0);
@@ -483,9 +494,9 @@ class ThreeHostsTest {
         awaitCount(members.get(2), put("d"));
     }
 
-    /** The only voter has written down that another member votes, too, and neither it nor that one told anybody. */
+    /** The only voter has persisted the listener's promotion, but no other member has learned of it. */
     @Test
-    void listenerVotesForWhoCountsOnIt() {
+    void listenerVotesForACandidateThatCountsItAsAVoter() {
         TestNode first = members.get(0);
         TestNode second = members.get(1);
         Peer listening = new Peer(second.id(), second.peer().address(), Peer.Kind.LISTENER);
@@ -517,7 +528,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void membersChangeOnlyWhereTheyAreAsExpected() {
+    void membersChangeOnlyIfTheyAreAsExpected() {
         form();
 
         assertThatThrownBy(() -> Await.available(
@@ -540,7 +551,10 @@ class ThreeHostsTest {
         Await.until(() -> leader.register.leadingTerm.get() < 0, this::states);
     }
 
-    /** Whether it was handed the leadership; who has it may lose it first, and it may be too slow to take it. */
+    /**
+     * Whether leadership was transferred to the target. The leader may lose it first, or the target may be too slow to
+     * take over.
+     */
     private boolean leads(TestNode target) {
         try {
             Await.result(leader().host().transferLeadership(GROUP, target.id()));
@@ -551,7 +565,7 @@ class ThreeHostsTest {
     }
 
     @Test
-    void leaderKnowsHowFarItsFollowersAre() {
+    void leaderKnowsItsFollowersLag() {
         form();
         put("a");
 

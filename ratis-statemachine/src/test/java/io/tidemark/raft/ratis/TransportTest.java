@@ -31,14 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node's connections let in, and what becomes of questions that nobody answers. */
+/** Tests which requests a node's connections accept, and how unanswered requests fail. */
 class TransportTest {
     private static final GroupId GROUP = new GroupId(new UUID(1, 2));
     private static final PeerId A = PeerId.parse("a~00000001");
     private static final PeerId OTHER = PeerId.parse("o~00000001");
 
-    private static final int TERMS = 6;
-    private static final int STAND = 5;
+    private static final int TERM_QUERY = 6;
+    private static final int START_ELECTION = 5;
 
     private static final int REFUSAL = 17;
 
@@ -78,18 +78,18 @@ class TransportTest {
     }
 
     @Test
-    void whoDoesNotGreetIsNotListenedTo() throws IOException {
+    void requestsWithoutAHandshakeAreNotServed() throws IOException {
         try (Socket socket = connect()) {
-            send(socket, TERMS, new byte[0]);
+            send(socket, TERM_QUERY, new byte[0]);
 
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 
-    /** A node that lost its disk gets what was meant for the peer that it was. */
+    /** A node that lost its disk receives requests addressed to its former peer id. */
     @Test
     void requestForAnotherIncarnationIsRefused() throws IOException {
-        for (int kind : new int[] {TERMS, STAND}) {
+        for (int kind : new int[] {TERM_QUERY, START_ELECTION}) {
             try (Socket socket = connect()) {
                 greet(socket);
                 send(socket, kind, new byte[0]);
@@ -116,7 +116,7 @@ class TransportTest {
     }
 
     @Test
-    void membersTermIsTold(@TempDir Path directory) {
+    void aMemberReportsItsTerm(@TempDir Path directory) {
         try (TestNode other = new TestNode(OTHER, directory, nodes).open()) {
             Transport transport = other.host().calls().transport();
             introduce(transport, A, node.host().address());
@@ -138,7 +138,7 @@ class TransportTest {
 
     /** A paused node's kernel still accepts connections. */
     @Test
-    void whoNeverAnswersIsGivenUp() throws IOException {
+    void aPeerThatNeverAnswersTimesOut() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Transport transport = node.host().calls().transport();
             introduce(transport, OTHER, "127.0.0.1:" + silent.getLocalPort());
@@ -148,7 +148,7 @@ class TransportTest {
     }
 
     @Test
-    void addressThatNobodyListensAtFailsAtOnceAndIsTriedAgain(@TempDir Path directory) throws IOException {
+    void addressWithoutAListenerFailsImmediatelyAndIsRetried(@TempDir Path directory) throws IOException {
         int port;
         try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = closed.getLocalPort();
@@ -176,7 +176,7 @@ class TransportTest {
     }
 
     @Test
-    void anAppendThatMeetsAClosedLogIsRefused() throws IOException {
+    void anAppendToAClosedLogIsRefused() throws IOException {
         Division division = Objects.requireNonNull(node.host().calls().division(GROUP));
         AppendEntriesRequestProto append = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()

@@ -10,12 +10,12 @@ import io.tidemark.storage.WriteBatch;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One owner's live range. Dead once the owner was destroyed or the store has crashed. */
+/** One owner's live range in a {@code MemoryStore}. Unusable after the owner is destroyed or the store crashes. */
 final class MemoryGroupStore implements GroupStore {
     private final String owner;
     private final LongConsumer writtenBytes;
 
-    /** Null when dead. */
+    /** Null once the range is unusable. */
     private volatile @Nullable MemoryRange range;
 
     MemoryGroupStore(String owner, MemoryRange range, LongConsumer writtenBytes) {

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A store without a disk. It outlives {@link #close()}, after which the next user finds what was there, and {@link
- * #crash()}, after which it finds what was flushed.
+ * An in-memory store for tests and simulations. The instance remains usable after {@link #close()}, which keeps all
+ * data, and after {@link #crash()}, which keeps only flushed data.
  */
 public final class MemoryStore implements Store {
     private final Map<String, MemoryGroupStore> live = new HashMap<>();
@@ -25,7 +25,7 @@ public final class MemoryStore implements Store {
     private final AtomicLong unflushedBytes = new AtomicLong();
     private Map<String, MemoryRange> durable = Map.of();
 
-    /** Forgets what was written since the last flush. Group stores and staged ranges handed out before are dead. */
+    /** Discards all writes since the last flush. Existing group stores and staged ranges become unusable. */
     public synchronized void crash() {
         live.values().forEach(MemoryGroupStore::kill);
         live.clear();
@@ -54,13 +54,13 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public synchronized StagedRange amend(String owner) {
+    public synchronized StagedRange stageChanges(String owner) {
         if (!live.containsKey(owner)) {
             throw new IllegalArgumentException(owner + " has no range");
         }
         MemoryGroupStore changes = new MemoryGroupStore(owner, MemoryRange.EMPTY, unflushedBytes::addAndGet);
         staged.add(changes);
-        return new Amending(changes);
+        return new StagedUpdate(changes);
     }
 
     @Override
@@ -99,7 +99,7 @@ public final class MemoryStore implements Store {
         return unflushedBytes.get();
     }
 
-    /** Flushes. Group stores handed out before are dead. */
+    /** Flushes. Existing group stores become unusable. */
     @Override
     public synchronized void close() {
         flush();
@@ -124,7 +124,7 @@ public final class MemoryStore implements Store {
     }
 
     private synchronized void commit(MemoryGroupStore changes, List<BufferedBatch> batches) {
-        changes.range(); // Throws where the store has crashed meanwhile.
+        changes.range(); // Throws if the store has crashed in the meantime.
         MemoryGroupStore store = live.get(changes.owner());
         if (store == null) {
             throw new IllegalStateException("range of " + changes.owner() + " is gone");
@@ -143,11 +143,11 @@ public final class MemoryStore implements Store {
         staged.remove(content);
     }
 
-    private final class Amending implements StagedRange {
+    private final class StagedUpdate implements StagedRange {
         private final MemoryGroupStore changes;
         private final List<BufferedBatch> batches = new ArrayList<>();
 
-        Amending(MemoryGroupStore changes) {
+        StagedUpdate(MemoryGroupStore changes) {
             this.changes = changes;
         }
 
@@ -159,7 +159,7 @@ public final class MemoryStore implements Store {
         @Override
         public void write(WriteBatch batch) {
             changes.write(batch);
-            batches.add((BufferedBatch) batch); // It can't change any more.
+            batches.add((BufferedBatch) batch); // A written batch can no longer change.
         }
 
         @Override

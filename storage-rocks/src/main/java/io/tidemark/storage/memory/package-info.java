@@ -1,6 +1,6 @@
 /**
- * The store without a disk, that tests and simulations run on: {@link io.tidemark.storage.memory.MemoryStore}. It can
- * forget what wasn't flushed, as a power cut does.
+ * The in-memory store for tests and simulations: {@link io.tidemark.storage.memory.MemoryStore}. It can simulate a
+ * power loss by discarding unflushed writes.
  */
 @NullMarked
 package io.tidemark.storage.memory;

@@ -43,8 +43,8 @@ import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB, its column families and the life of everything native that belongs to it: nothing native is touched
- * after it was freed. Every use stands between {@link #enter} and {@link #leave}; closing waits for those.
+ * Wraps one RocksDB instance and its column families, and manages the lifetime of their native objects to prevent use
+ * after free. Every access must be between {@link #enter} and {@link #leave}; closing waits for accesses in progress.
  */
 final class Database {
     /** Holds the owners' range numbers. */
@@ -59,17 +59,20 @@ final class Database {
     private static final long FLUSH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MIN_BLOB_BYTES = 256;
 
-    /** Unflushed ones of a table: the first read behind each sorts them all again. */
+    /**
+     * The limit on unflushed range deletions per table. The first read after each range deletion sorts all of them
+     * again.
+     */
     private static final int RANGE_DELETIONS_MAX = 1000;
 
-    /** Guards everything native: used under the read lock, freed under the write lock. */
+    /** Guards all native objects: they are used under the read lock and freed under the write lock. */
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
 
-    /** In the order they were made; freed the other way round. */
+    /** Native objects, freed in reverse order of creation. */
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
 
-    /** Open cursors and views: each frees its own native things when run. */
-    private final Set<Runnable> followerReads = ConcurrentHashMap.newKeySet();
+    /** The cleanup actions of open cursors and views; each frees its own native objects. */
+    private final Set<Runnable> cleanups = ConcurrentHashMap.newKeySet();
 
     private final Map<Table, ColumnFamilyHandle> families = new HashMap<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -98,7 +101,8 @@ final class Database {
                     .setCacheIndexAndFilterBlocks(true)
                     .setPinL0FilterAndIndexBlocksInCache(true);
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-            // Unused; but after a full disk RocksDB waits for as much room as the largest buffer of any family.
+            // This family is unused, but after a full disk RocksDB waits for as much free space as the largest write
+            // buffer of any family.
             ColumnFamilyOptions unused = own(new ColumnFamilyOptions()).setWriteBufferSize(options.writeBufferBytes());
             descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, unused));
             for (Table table : all) {
@@ -123,7 +127,7 @@ final class Database {
         }
     }
 
-    /** Throws where the database is closed. */
+    /** Takes the read lock, which keeps the database open. Throws if the database is closed. */
     void enter() {
         lifetime.readLock().lock();
         if (!open) {
@@ -136,7 +140,7 @@ final class Database {
         lifetime.readLock().unlock();
     }
 
-    /** Runs it while nobody is inside. */
+    /** Runs the change under the write lock, while no other thread is using the database. */
     void exclusively(Runnable change) {
         lifetime.writeLock().lock();
         try {
@@ -146,7 +150,7 @@ final class Database {
         }
     }
 
-    /** The open database, for one who has entered. */
+    /** The RocksDB instance. The caller must have called {@code enter()}. */
     RocksDB rocks() {
         return rocks;
     }
@@ -178,16 +182,18 @@ final class Database {
         return deletions;
     }
 
-    /** Has it run, if the database is closed before {@link #release}. */
+    /** Registers a cleanup action that runs if the database is closed before {@link #release} is called. */
     void add(Runnable borrower) {
-        followerReads.add(borrower);
+        cleanups.add(borrower);
     }
 
-    /** Runs the borrower unless that was done; any time, also after the database was closed. */
+    /**
+     * Runs the cleanup action unless it has already run. Safe to call at any time, even after the database is closed.
+     */
     void release(Runnable borrower) {
         lifetime.readLock().lock();
         try {
-            if (followerReads.remove(borrower)) {
+            if (cleanups.remove(borrower)) {
                 borrower.run();
             }
         } finally {
@@ -207,7 +213,10 @@ final class Database {
         write(batch, withoutLog);
     }
 
-    /** Durable when it returns, before anything that was written earlier: by RocksDB's own log, which nothing else uses. */
+    /**
+     * Writes through RocksDB's WAL, which nothing else uses. The batch is durable on return, even if earlier writes are
+     * not.
+     */
     void writeSynced(WriteBatch batch) {
         write(batch, synced);
     }
@@ -223,7 +232,7 @@ final class Database {
         }
     }
 
-    /** Makes everything written before durable, over all tables together. */
+    /** Makes all earlier writes durable, atomically across all tables. */
     void flush() {
         enter();
         try {
@@ -233,7 +242,10 @@ final class Database {
         }
     }
 
-    /** For one who keeps the database from being closed: inside it, a flush holds up {@link #exclusively} and all behind that. */
+    /**
+     * Flushes without taking the read lock; the caller must keep the database open by other means. Under the read lock,
+     * a flush blocks {@link #exclusively} and every thread queued after that.
+     */
     void flushWhileKeptOpen() {
         try {
             long written = marker.write();
@@ -253,7 +265,7 @@ final class Database {
         return failing;
     }
 
-    /** Whether there may be anything between the keys on disk. For one who keeps the database from being closed. */
+    /** Whether the files on disk may contain data between the keys. The caller must keep the database open. */
     boolean hasFiles(Table table, byte[] begin, byte[] end) {
         try (Slice from = new Slice(begin);
                 Slice to = new Slice(end)) {
@@ -268,8 +280,8 @@ final class Database {
         exclusively(() -> {
             if (open) {
                 open = false;
-                followerReads.forEach(Runnable::run);
-                followerReads.clear();
+                cleanups.forEach(Runnable::run);
+                cleanups.clear();
                 freeAll();
             }
         });
@@ -327,8 +339,8 @@ final class Database {
     }
 
     /**
-     * Keys that begin alike, with a range's and a stream's number, are mostly written next to the last one: the search for their
-     * place begins there. RocksDB's Java has no setter for it.
+     * Keys with the same prefix (range number and stream number) are usually inserted next to the previous one, so the
+     * memtable search starts there. RocksDB's Java API has no setter for this option.
      */
     private static ColumnFamilyOptions withInsertHints() {
         Properties named = new Properties();
@@ -344,8 +356,8 @@ final class Database {
                 .setAvoidFlushDuringShutdown(true)
                 .setMaxBackgroundJobs(options.backgroundJobs())
                 .setMaxOpenFiles(OPEN_FILES_MAX)
-                // Or the first row in RocksDB's log reserves a whole write buffer's size, when a full disk is being
-                // relieved.
+                // Otherwise the first WAL write preallocates the size of a whole write buffer, just when space is being
+                // freed on a full disk.
                 .setAllowFAllocate(false)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(5)
@@ -362,9 +374,9 @@ final class Database {
         if (table.values() == Table.Values.LARGE) {
             family.setEnableBlobFiles(true)
                     .setMinBlobSize(MIN_BLOB_BYTES)
-                    .setBlobFileSize(ValueFiles.FILE_BYTES)
+                    .setBlobFileSize(BlobGarbageCollector.FILE_BYTES)
                     .setEnableBlobGarbageCollection(true)
-                    .setBlobGarbageCollectionAgeCutoff(ValueFiles.NONE);
+                    .setBlobGarbageCollectionAgeCutoff(BlobGarbageCollector.NONE);
         }
         return family;
     }

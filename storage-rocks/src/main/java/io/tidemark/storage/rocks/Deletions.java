@@ -8,20 +8,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where large values were deleted inside ranges that live on. RocksDB frees them when it compacts, and it compacts only while
- * much is written: so a deleted span, and many deletions that have come to an end, need a compaction of their own. Any thread.
+ * Tracks the key spans of live ranges in which large values were deleted. RocksDB frees that space only by compaction,
+ * and compacts only under write load. A range deletion, or a finished burst of single deletions, therefore needs a
+ * manual compaction. Thread-safe.
  */
 final class Deletions {
-    /** Single deletions that are worth a compaction. */
+    /** The number of single deletions that justifies a compaction. */
     private static final int MANY = 256;
 
-    /** Deletions that never come to an end are due at every so many looks. */
+    /** If deletions never pause, their spans are still compacted once per this many checks. */
     static final int LOOKS_PER_SWEEP = 240;
 
     private final Map<Part, Noted> noted = new HashMap<>();
     private long looks;
 
-    /** Keys as the database has them. */
+    /** The bounds are database keys, including the range prefix. */
     record Span(Table table, Bytes begin, Bytes end) {
         private Span with(Span other) {
             return new Span(
@@ -33,7 +34,7 @@ final class Deletions {
 
     private record Part(Table table, int range, boolean isWholeSpan) {}
 
-    /** @param isRecent whether something was deleted since the last look */
+    /** @param isRecent whether anything was deleted since the last check */
     private record Noted(Span span, long count, boolean isRecent) {}
 
     void key(Table table, int range, byte[] key) {
@@ -51,7 +52,10 @@ final class Deletions {
                 (before, next) -> new Noted(before.span.with(next.span), before.count + 1, true));
     }
 
-    /** What is to be compacted now. Called at intervals: deletions have ended once a whole one has passed without any. */
+    /**
+     * Returns the spans to compact now. Called periodically; a burst of deletions is finished after a full interval
+     * without any.
+     */
     synchronized List<Span> takeDue() {
         looks++;
         boolean sweeps = looks % LOOKS_PER_SWEEP == 0;

@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When the store's files are written anew, so that nothing that was deleted or overwritten stays in them. One rewrite serves all
- * requests before it, and rewrites take a hundredth of the time at most. Any thread.
+ * Schedules the rewrites of the store's files that physically erase deleted and overwritten data. One rewrite serves
+ * all earlier requests, and rewrites take at most 1% of the time. Thread-safe.
  */
 final class Erasures {
     static final long PAUSE_MIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -30,12 +30,12 @@ final class Erasures {
         requests++;
     }
 
-    /** The number of the last request, if a rewrite may begin for it now. */
+    /** The number of the latest request, if a rewrite is pending and may start now. */
     synchronized OptionalLong due(long nowNanos) {
         return requests > served && nowNanos - pausesUntilNanos >= 0 ? OptionalLong.of(requests) : OptionalLong.empty();
     }
 
-    /** Returns how long the pause before the next rewrite is. */
+    /** Records a finished rewrite and returns the pause before the next one, in nanoseconds. */
     synchronized long done(long request, long beganNanos, long nowNanos) {
         if (request == requests) {
             numbers.noteErasureDue(false);
@@ -45,7 +45,7 @@ final class Erasures {
         return pausesUntilNanos - nowNanos;
     }
 
-    /** A rewrite has failed, or can't begin. */
+    /** Delays the next attempt after a rewrite has failed or couldn't start. */
     synchronized void postpone(long nowNanos) {
         pausesUntilNanos = nowNanos + PAUSE_MIN_NANOS;
     }

@@ -9,9 +9,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Tells damage from RocksDB's other failures. Stored bytes that are wrong, missing or unreadable are damage. A failed write, a
- * full disk, a lack of descriptors, memory or permissions, and a newer format are not: the stored data is whole. RocksDB reports
- * most of these as {@code IOError}, so its message decides.
+ * Distinguishes corruption from RocksDB's other failures. Stored bytes that are wrong, missing or unreadable are
+ * corruption. A failed write, a full disk, a lack of file descriptors, memory or permissions, and a newer format are
+ * not: the stored data is intact. RocksDB reports most of these as {@code IOError}, so they are classified by message
+ * text.
  */
 final class Failures {
     /** A read of an open file. */
@@ -20,7 +21,7 @@ final class Failures {
     private static final Pattern OPEN_TO_READ = Pattern.compile(
             "While open a file for random read|While opening a file for sequentially|while stat a file");
 
-    /** EIO, and EUCLEAN and EBADMSG, with which file systems report their own damage. */
+    /** EIO, and EUCLEAN and EBADMSG, which file systems use to report their own corruption. */
     private static final Pattern BAD_INODE =
             Pattern.compile(": (Input/output error|I/O error|Structure needs cleaning|Bad message)");
 
@@ -28,8 +29,8 @@ final class Failures {
             Pattern.compile(": (Cannot allocate memory|Out of memory|Too many open files|Permission denied)");
 
     /**
-     * The table formats after {@link Database#TABLE_FORMAT}, up to the first that one flipped bit can make of it; and unknown
-     * fields in a record of the MANIFEST, which has passed its checksum.
+     * Matches table formats newer than {@link Database#TABLE_FORMAT} but below the first higher value that one flipped
+     * bit can produce, and unknown fields in a MANIFEST record that has passed its checksum.
      */
     private static final Pattern NEWER = Pattern.compile(
             "unsupported format_version:? ([89]|1[0-4])\\b|VersionEdit: (unknown tag|.*custom field not supported)");
@@ -52,12 +53,18 @@ final class Failures {
                 "A newer version of RocksDB has written the store: start the build that wrote it. " + evidence);
     }
 
-    /** Never a {@link CorruptException}: a write that fails for damage elsewhere says nothing about its own range. */
+    /**
+     * Never returns a {@link CorruptException}: a write can fail because of corruption elsewhere, which says nothing
+     * about its own range.
+     */
     static StorageException of(String what, RocksDBException e) {
         return new StorageException(describe(what, e), e);
     }
 
-    /** Also for a write: after a compaction has failed, each write fails with that compaction's error. */
+    /**
+     * Whether the failure indicates corruption. Also applies to writes: after a compaction has failed, every write
+     * fails with that compaction's error.
+     */
     static boolean isDamage(RocksDBException e) {
         String message = message(e);
         if (NEWER.matcher(message).find() || SHORTAGE.matcher(message).find()) {
@@ -74,7 +81,10 @@ final class Failures {
         };
     }
 
-    /** RocksDB's Java has no name for the subcode {@code PathNotFound}, and the text for ENOENT depends on the locale. */
+    /**
+     * RocksDB's Java API has no constant for the subcode {@code PathNotFound}, and the text for ENOENT depends on the
+     * locale.
+     */
     static boolean isMissingFile(RocksDBException e) {
         return code(e) == Status.Code.IOError && e.getStatus().getSubCode() == Status.SubCode.Undefined;
     }

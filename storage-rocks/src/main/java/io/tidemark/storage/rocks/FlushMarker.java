@@ -17,12 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proves that a flush has reached the disk. RocksDB's flush of several column families can return when an earlier flush ends: it
- * pairs the families with memtable numbers from an unordered map. So a row with a sequence number is written first. Flushes are
- * atomic and take effect in order: once a table file has that row, all writes up to that number are on disk.
+ * Verifies that a flush has reached the disk. RocksDB's flush of several column families can return as soon as an
+ * earlier flush completes, because it pairs the families with memtable numbers from an unordered map. A marker row with
+ * a sequence number is therefore written first. Flushes are atomic and take effect in order, so once a table file
+ * contains that row, all writes up to that number are on disk.
  *
- * <p>The file {@code FLUSHED} repeats the number, so that a start can tell whether the MANIFEST has lost its end. The file isn't
- * synced: it may lag behind the row, and is never ahead of it. Any thread that keeps the database from being closed.
+ * <p>The file {@code FLUSHED} holds a copy of the number, so that startup can detect a truncated MANIFEST. The file
+ * isn't synced: it may lag behind the row, but is never ahead of it. Thread-safe; callers must keep the database open.
  */
 final class FlushMarker {
     private static final Logger LOG = LoggerFactory.getLogger(FlushMarker.class);
@@ -33,7 +34,10 @@ final class FlushMarker {
     private final ColumnFamilyHandle ranges;
     private final WriteOptions withoutLog;
 
-    /** Held while the row is written, so that its number only grows. A write may stall, so it guards nothing else. */
+    /**
+     * Held while the row is written, so that its number only increases. A write may stall, so this lock guards nothing
+     * else.
+     */
     private final Object writing = new Object();
 
     private volatile long confirmed;
@@ -51,7 +55,7 @@ final class FlushMarker {
             if (latest <= confirmed) {
                 return latest;
             }
-            long own = latest + 1; // The row's own number is at least that.
+            long own = latest + 1; // A lower bound for the row's own sequence number.
             rocks.put(
                     ranges, withoutLog, KEY, ByteBuffer.allocate(8).putLong(own).array());
             return own;
@@ -78,7 +82,7 @@ final class FlushMarker {
         }
     }
 
-    /** The number in the file; 0 if that is missing or damaged. */
+    /** The number in the {@code FLUSHED} file; 0 if the file is missing or corrupt. */
     static long noted(Path directory) {
         Path file = directory.resolve(FILE);
         try {
@@ -92,7 +96,7 @@ final class FlushMarker {
         }
     }
 
-    /** In place and always of one length, so that a full disk doesn't prevent it. */
+    /** Overwrites the file in place with text of fixed length, so that the write succeeds on a full disk. */
     private void note(long sequence) {
         Path file = Path.of(rocks.getName(), FILE);
         try {

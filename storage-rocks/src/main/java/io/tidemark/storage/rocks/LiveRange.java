@@ -10,16 +10,21 @@ import io.tidemark.storage.WriteBatch;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One owner's range; a staged one is one that isn't its owner's yet. */
+/**
+ * The RocksDB implementation of one owner's range. Also backs a staged range, which isn't assigned to its owner yet.
+ */
 final class LiveRange implements GroupStore {
     private final Database database;
     private final String owner;
     private final LongConsumer writtenBytes;
 
-    /** Null once it was dropped. Read inside the database, changed while nobody is inside. */
+    /** Null after the range is dropped. Read under the database's read lock, changed under its write lock. */
     private @Nullable Range range;
 
-    /** What views show while changes are made in steps; null: what was written last. Guarded as the range is. */
+    /**
+     * The snapshot that views show while staged changes are applied in steps; null if views show the latest writes.
+     * Guarded like {@code range}.
+     */
     private @Nullable SharedSnapshot shown;
 
     private final Runnable freeShown = this::freeShown;
@@ -58,7 +63,7 @@ final class LiveRange implements GroupStore {
     }
 
     /** Writes changes that views don't show yet. */
-    void amend(WriteBatch batch) {
+    void stageChanges(WriteBatch batch) {
         write(batch, true);
     }
 
@@ -82,7 +87,7 @@ final class LiveRange implements GroupStore {
         writtenBytes.accept(bytes);
     }
 
-    /** Views that are opened from now on show the range as it is at this moment, until {@link #showLatest}. */
+    /** Pins the current content: new views show it until {@link #showLatest} is called. */
     void showAsItIs() {
         database.exclusively(() -> {
             if (shown == null) {
@@ -123,7 +128,7 @@ final class LiveRange implements GroupStore {
         return cursor(new RangeCursor.Walk(table, from, to, RangeCursor.Direction.BACKWARD));
     }
 
-    /** Inside the database, or where nobody else is. */
+    /** The caller must hold the database's read lock or have exclusive access. */
     Range range() {
         if (range == null) {
             throw new IllegalStateException("range of " + owner + " is gone");
@@ -131,7 +136,7 @@ final class LiveRange implements GroupStore {
         return range;
     }
 
-    /** @param next null: there is none any more */
+    /** @param next null if the owner no longer has a range */
     void switchTo(@Nullable Range next) {
         database.exclusively(() -> range = next);
     }

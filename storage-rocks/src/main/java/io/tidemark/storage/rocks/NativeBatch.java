@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** One write to the database: a batch's changes under their range's number. */
+/** One RocksDB write batch: a batch's changes, with each key prefixed by the range number. */
 final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
     private final Database database;
     private final int range;
     private final WriteBatch batch;
 
-    /** @param bytes about what will be put into it */
+    /** @param bytes the estimated size of the changes */
     NativeBatch(Database database, int range, long bytes) {
         this.database = database;
         this.range = range;
@@ -58,7 +58,7 @@ final class NativeBatch implements BufferedBatch.Target, AutoCloseable {
         }
     }
 
-    /** Deletes all of the range, in all tables. */
+    /** Deletes the whole range in all tables. */
     void deleteAll() {
         for (Table table : database.tables()) {
             deleteSpan(table, Bytes.EMPTY, null);

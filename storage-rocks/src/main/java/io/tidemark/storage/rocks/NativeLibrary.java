@@ -9,13 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/** RocksDB's native library, loaded once per process: later calls change nothing. */
+/** Loads RocksDB's native library once per process; later calls have no effect. */
 final class NativeLibrary {
     private static boolean isLoaded;
 
     private NativeLibrary() {}
 
-    /** Where the options name no directory, it is taken from the JVM's library path, or else unpacked from the jar. */
+    /**
+     * If the options specify no directory, the library is loaded from the JVM's library path, or else unpacked from the
+     * jar.
+     */
     static synchronized void load(RocksOptions options) {
         @Nullable Path directory = options.nativeLibraryDirectory();
         if (directory == null) {
@@ -38,8 +41,8 @@ final class NativeLibrary {
     }
 
     /**
-     * RocksDB 11.8 looks in a directory for a name that its own files don't have ("rocksdbjnijni"): it gets one with a
-     * link of that name.
+     * RocksDB 11.8 searches a directory for a name that its own library files don't have ("rocksdbjnijni"), so it is
+     * given a temporary directory with a symbolic link of that name.
      */
     private static void loadThroughLink(Path library) throws IOException {
         Path directory = Files.createTempDirectory("rocksdb-link");

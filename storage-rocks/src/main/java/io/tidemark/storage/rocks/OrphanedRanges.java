@@ -13,13 +13,13 @@ import org.rocksdb.RocksIterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What stands in ranges that are nobody's: a staged range that wasn't committed, a dropped one. */
+/** Finds ranges that contain data but have no owner: uncommitted staged ranges and dropped ranges. */
 final class OrphanedRanges {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedRanges.class);
 
     private OrphanedRanges() {}
 
-    /** The numbers of the ranges with content, but for the live ones. One look per range and table. */
+    /** The numbers of all non-empty ranges that aren't live. Costs one seek per range and table. */
     static List<Integer> find(Database database, NavigableSet<Integer> live) {
         Set<Integer> found = new TreeSet<>();
         for (Table table : database.tables()) {
@@ -29,7 +29,10 @@ final class OrphanedRanges {
         return new ArrayList<>(found);
     }
 
-    /** Damage is passed over: it is the trouble of the owner that reads there, and no reason to keep all others closed. */
+    /**
+     * Skips corrupt data: corruption affects only the owner that reads it, and must not keep the other ranges from
+     * opening.
+     */
     private static void addFrom(Database database, Table table, NavigableSet<Integer> live, Set<Integer> found) {
         for (int from = 0; ; ) {
             Integer range;
@@ -49,7 +52,7 @@ final class OrphanedRanges {
         }
     }
 
-    /** The first range from that one on with a row in the table; null where there is none. */
+    /** The first range numbered {@code from} or higher that has a row in the table; null if there is none. */
     private static @Nullable Integer firstRange(Database database, Table table, int from) {
         database.enter();
         try (RocksIterator entries = database.rocks().newIterator(database.family(table), database.latest())) {

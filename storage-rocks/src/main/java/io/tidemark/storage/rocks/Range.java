@@ -3,8 +3,8 @@ package io.tidemark.storage.rocks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range's number, and who still reads it: its files may go when it was dropped and nobody does. Any thread; guarded
- * by itself.
+ * A range's number and its count of open views. The range's files may be deleted once it is dropped and no view is
+ * open. Thread-safe; guarded by its own monitor.
  */
 final class Range {
     private final int number;
@@ -34,7 +34,9 @@ final class Range {
         }
     }
 
-    /** No view is opened after this. Runs it when the last one is closed: now, where there is none. */
+    /**
+     * Runs the cleanup when the last view is closed, or immediately if none is open. No view is opened after this call.
+     */
     void dropped(Runnable cleanUp) {
         synchronized (this) {
             if (viewCount > 0) {

@@ -12,7 +12,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/** A walk over a part of one range. */
+/** A cursor over part of one range, backed by a RocksDB iterator. */
 final class RangeCursor implements Cursor {
     enum Direction {
         FORWARD,
@@ -42,7 +42,7 @@ final class RangeCursor implements Cursor {
     private @Nullable Bytes key;
     private @Nullable Bytes value;
 
-    /** Why the current entry's value can't be read. The iterator is invalid then. */
+    /** The error from reading the current entry's value, if any. The iterator is invalid while this is set. */
     private @Nullable CorruptException damagedValue;
 
     private RangeCursor(Database database, int range, @Nullable Snapshot snapshot, Walk walk) {
@@ -60,7 +60,7 @@ final class RangeCursor implements Cursor {
         free = this::free;
     }
 
-    /** For one who has entered the database. */
+    /** The caller must have called {@code Database.enter()}. */
     static RangeCursor open(Database database, int range, @Nullable Snapshot snapshot, Walk walk) {
         database.family(walk.table());
         RangeCursor cursor = new RangeCursor(database, range, snapshot, walk);
@@ -90,8 +90,8 @@ final class RangeCursor implements Cursor {
             RuntimeException failure =
                     Failures.ofRead("walk through " + walk.table().name(), e);
             if (walk.direction() == Direction.SCRUB && failure instanceof CorruptException damage && isInValue(e)) {
-                // RocksDB's Java has no walk over keys alone, but the iterator keeps the key whose value it has failed
-                // to read.
+                // RocksDB's Java API has no key-only scan, but the iterator keeps the key whose value it failed to
+                // read.
                 key = RangeKeys.withoutRange(entries.key());
                 damagedValue = damage;
                 place = Place.AT_AN_ENTRY;
@@ -103,7 +103,10 @@ final class RangeCursor implements Cursor {
         }
     }
 
-    /** RocksDB names the file in each failure of a table file, and says "blob" in each of a value file. */
+    /**
+     * RocksDB's message includes the file name for every table file failure, and the word "blob" for every blob file
+     * failure.
+     */
     private static boolean isInValue(RocksDBException e) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         return message.contains("blob") && !message.contains(".sst");

@@ -3,7 +3,7 @@ package io.tidemark.storage.rocks;
 import io.tidemark.storage.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Keys as they are in the database: the range's number (4 bytes, big-endian), then the key inside the range. */
+/** Encodes database keys: the range number (4 bytes, big-endian), followed by the key within the range. */
 final class RangeKeys {
     static final int PREFIX_BYTES = 4;
 
@@ -16,12 +16,12 @@ final class RangeKeys {
         return joined;
     }
 
-    /** The first key of the range, or where it would be. */
+    /** The lowest possible key of the range. */
     static byte[] begin(int range) {
         return key(range, Bytes.EMPTY);
     }
 
-    /** @param to null: the end of the range, which is where the next one begins */
+    /** @param to null for the end of the range, which is the start of the next range */
     static byte[] end(int range, @Nullable Bytes to) {
         return to == null ? begin(range + 1) : key(range, to);
     }

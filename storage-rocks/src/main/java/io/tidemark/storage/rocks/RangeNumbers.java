@@ -9,22 +9,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which range is which owner's, on disk. What is given is durable after the next flush: a number may be given again after
- * a power cut, and what was written under it is lost with it. What is taken is durable at once.
+ * The persistent mapping from owners to range numbers, and other store metadata. An assignment is durable after the
+ * next flush: after a power loss a number may be assigned again, but the data written under it is then lost too. A
+ * removal is durable immediately.
  *
  * <pre>
- *   key            value
+ *   key            value (size in bytes)
  *   0              the next free number (4)
- *   1, owner       the owner's number (4)
- *   2              there where deleted ranges leave no files behind; a store of before may have some
- *   3, owner       the number of the range with changes that are being made to the owner's (4)
- *   4, table       the version of the table's rows (4); 1 where there is none
+ *   1, owner       the owner's range number (4)
+ *   2              present if deleted ranges left no files behind; an older store may have leaked some
+ *   3, owner       the number of the range whose staged changes are being applied to the owner's range (4)
+ *   4, table       the version of the table's rows (4); 1 if absent
  *   5              the sequence number of the {@link FlushMarker} (8)
- *   6, "erasure"   1 while the files may hold what was to be erased, else 0 (4)
+ *   6, "erasure"   1 while the files may hold data that must be erased, else 0 (4)
  * </pre>
  */
 final class RangeNumbers {
-    /** The range that this table's own entries stand in. */
+    /** The range that holds these metadata rows. */
     static final int OWN_RANGE = 0;
 
     private static final Bytes NEXT_KEY = new BytesWriter(1).u8(0).toBytes();
@@ -41,7 +42,7 @@ final class RangeNumbers {
     private int next;
     private boolean mayHaveLeaked;
 
-    /** Enters the database by itself, as all methods here. */
+    /** Calls {@code Database.enter()} itself, as do all methods of this class. */
     RangeNumbers(Database database) {
         this.database = database;
         Bytes stored;
@@ -65,7 +66,10 @@ final class RangeNumbers {
         }
     }
 
-    /** Refuses tables with rows that are too new, then notes this build's versions: no row is durable before its version. */
+    /**
+     * Rejects tables whose rows are too new, then records this build's versions, so that no row is durable before its
+     * version.
+     */
     void enterTables() {
         Map<String, Integer> stored = read(VERSION_PREFIX);
         database.tables().forEach(table -> table.checkReadable(stored.getOrDefault(table.name(), 1), "the store"));
@@ -97,7 +101,7 @@ final class RangeNumbers {
         return read(OWNER_PREFIX);
     }
 
-    /** Ranges with changes that may be half made, by the owner whose range they change. */
+    /** The ranges whose staged changes may be partly applied, by the owner that the changes belong to. */
     Map<String, Integer> amended() {
         return read(AMENDED_PREFIX);
     }
@@ -118,7 +122,7 @@ final class RangeNumbers {
         return numbers;
     }
 
-    /** A number that nothing was written under. */
+    /** Allocates an unused range number. */
     int take() {
         int taken = next++;
         put(NEXT_KEY, next);
@@ -129,12 +133,12 @@ final class RangeNumbers {
         put(ownerKey(owner), number);
     }
 
-    /** Changes to the owner's range begin; they are in the range of that number. */
+    /** Records that the changes staged in the given range are being applied to the owner's range. */
     void beginAmending(String owner, int number) {
         put(AMENDED_PREFIX.concat(Bytes.utf8(owner)), number);
     }
 
-    /** All changes are made. Flushed together with them, or neither is. */
+    /** Records that all staged changes are applied. This write is flushed atomically with the changes. */
     void endAmending(String owner) {
         database.enter();
         try (NativeBatch own = new NativeBatch(database, OWN_RANGE, 0)) {
@@ -145,8 +149,7 @@ final class RangeNumbers {
         }
     }
 
-    /**
-     * Takes the range from its owner, durably. */
+    /** Durably removes the owner's range assignment. */
     void remove(String owner) {
         database.enter();
         try (NativeBatch own = new NativeBatch(database, OWN_RANGE, 0)) {
@@ -157,7 +160,7 @@ final class RangeNumbers {
         }
     }
 
-    /** Deletes what is in the range. */
+    /** Deletes the range's content. */
     void delete(int number) {
         database.enter();
         try (NativeBatch content = new NativeBatch(database, number, 0)) {

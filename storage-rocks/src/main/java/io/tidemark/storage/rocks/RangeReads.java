@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** Reads of one range, for one who has entered the database. */
+/** Lookups and scans within one range. The caller must have called {@code Database.enter()}. */
 final class RangeReads {
     private RangeReads() {}
 
@@ -16,7 +16,7 @@ final class RangeReads {
         return value == null ? null : Bytes.wrap(value);
     }
 
-    /** @param snapshot null: what was written last */
+    /** @param snapshot null to read the latest writes */
     static Cursor cursor(Database database, Range range, @Nullable Snapshot snapshot, RangeCursor.Walk walk) {
         Bytes to = walk.to();
         if (to != null && walk.from().compareTo(to) >= 0) {

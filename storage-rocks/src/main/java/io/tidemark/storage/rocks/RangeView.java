@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 
-/** A range at a snapshot of the database. */
+/** A view of one range, backed by a RocksDB snapshot. */
 final class RangeView implements View {
     private final Database database;
     private final Range range;
@@ -20,13 +20,13 @@ final class RangeView implements View {
     private final Runnable free = this::free;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Made when it is needed. */
+    /** Created lazily. */
     private @Nullable ReadOptions cachedOnly;
 
     /**
-     * For one who has entered the database.
+     * The caller must have called {@code Database.enter()}.
      *
-     * @param snapshot this view is one of its users, and releases it when it is closed
+     * @param snapshot the view takes over one reference to the snapshot and releases it on close
      */
     RangeView(Database database, Range range, SharedSnapshot snapshot) {
         this.database = database;

@@ -22,18 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the disk space of deleted ranges back, and that of {@link Deletions} inside others.
- * RocksDB deletes a file of large values once it has counted all of
- * them as garbage, and it counts while it compacts: so exactly the deleted range is compacted, which reads none of the
- * values. Everything runs on one thread of its own, outside of the database's locks, so that nobody waits for it.
+ * Reclaims the disk space of deleted ranges, and of {@link Deletions} within live ranges. RocksDB deletes a blob file
+ * once it has counted all its values as garbage, and it counts only during compaction. This class therefore compacts
+ * exactly the deleted range, which reads none of the values. All work runs on one dedicated thread, outside the
+ * database's locks, so that it blocks no other thread.
  */
 final class Reclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
 
-    /** Many ranges are often deleted together: one flush does for all of them. */
+    /** Ranges are often deleted in bursts; this delay lets one flush cover all of them. */
     private static final long PAUSE_MILLIS = 500;
 
-    /** Until the next review RocksDB goes on emptying files, also those that it has just written. */
+    /**
+     * The review interval during blob garbage collection. Until the next review RocksDB keeps rewriting blob files,
+     * even those that it has just written.
+     */
     private static final long EMPTYING_MILLIS = 100;
 
     private static final long RETRY_MILLIS = 10_000;
@@ -41,18 +44,18 @@ final class Reclaimer implements AutoCloseable {
     private static final int MAX_REST_SECONDS = 30;
 
     private final Database database;
-    private final List<ValueFiles> valueFiles;
+    private final List<BlobGarbageCollector> blobGarbageCollector;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("store-reclaim"));
     private final CompactRangeOptions deleted = options(BottommostLevelCompaction.kIfHaveCompactionFilter);
     private final CompactRangeOptions whole = options(BottommostLevelCompaction.kForce);
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Deleted and not given back yet; guarded by itself. */
+    /** Spans that are deleted but not yet reclaimed; guarded by its own monitor. */
     private final Set<Span> waiting = new LinkedHashSet<>();
 
     private volatile long restsUntilNanos = System.nanoTime();
-    /** Rounds that have followed each other closely. */
+    /** The number of consecutive rounds that ran in quick succession. */
     private int rounds;
 
     Reclaimer(Database database) {
@@ -60,26 +63,27 @@ final class Reclaimer implements AutoCloseable {
                 database,
                 database.tables().stream()
                         .filter(table -> table.values() == Table.Values.LARGE)
-                        .map(table -> new ValueFiles(database, table))
+                        .map(table -> new BlobGarbageCollector(database, table))
                         .toList());
     }
 
-    Reclaimer(Database database, List<ValueFiles> valueFiles) {
+    Reclaimer(Database database, List<BlobGarbageCollector> blobGarbageCollector) {
         this.database = database;
-        this.valueFiles = valueFiles;
+        this.blobGarbageCollector = blobGarbageCollector;
         later(this::tick, LOOK_MILLIS);
         later(this::review, LOOK_MILLIS);
     }
 
     private static CompactRangeOptions options(BottommostLevelCompaction bottommost) {
-        // Set at all, or RocksDB makes a flag of its own for each compaction, which closing can't reach.
+        // The canceled flag must be set explicitly; otherwise RocksDB creates its own flag for each compaction, which
+        // close() can't reach.
         return new CompactRangeOptions()
                 .setCanceled(false)
                 .setExclusiveManualCompaction(false)
                 .setBottommostLevelCompaction(bottommost);
     }
 
-    /** What is in the range was deleted, and nobody reads it any more. */
+    /** Reclaims a range whose content is deleted and that has no readers left. */
     void reclaim(int range) {
         Bytes begin = Bytes.wrap(RangeKeys.begin(range));
         Bytes end = Bytes.wrap(RangeKeys.end(range, null));
@@ -99,7 +103,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void review() {
         boolean isEmptying = false;
-        for (ValueFiles files : valueFiles) {
+        for (BlobGarbageCollector files : blobGarbageCollector) {
             try {
                 isEmptying |= files.review();
             } catch (RocksDBException e) {
@@ -109,9 +113,12 @@ final class Reclaimer implements AutoCloseable {
         later(this::review, isEmptying ? EMPTYING_MILLIS : LOOK_MILLIS);
     }
 
-    /** Before this thread waits for a compaction: no review comes meanwhile, and RocksDB would empty files without end. */
+    /**
+     * Stops blob garbage collection before this thread waits for a compaction. No review runs during the wait, so
+     * RocksDB would rewrite blob files endlessly.
+     */
     private void endEmptying() {
-        for (ValueFiles files : valueFiles) {
+        for (BlobGarbageCollector files : blobGarbageCollector) {
             try {
                 files.rest();
             } catch (RocksDBException e) {
@@ -120,7 +127,7 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private static void warn(ValueFiles files, RocksDBException cause) {
+    private static void warn(BlobGarbageCollector files, RocksDBException cause) {
         LOG.warn("blob file maintenance failed table={} cause={}", files.table().name(), cause.toString());
     }
 
@@ -138,16 +145,16 @@ final class Reclaimer implements AutoCloseable {
     }
 
     /**
-     * Writes all large values anew. That frees files that hold only deleted ones and whose garbage was never counted: RocksDB
-     * deletes them once they are older than all files in use.
+     * Rewrites all large values. This frees blob files that hold only deleted values but whose garbage was never
+     * counted: RocksDB deletes them once they are older than all files in use.
      *
-     * @param done run after that, unless the store was closed before
+     * @param done runs after the rewrite, unless the store is closed first
      */
     void rewriteLargeValues(Runnable done) {
         later(() -> rewrite(done), PAUSE_MILLIS);
     }
 
-    /** From now on, writes all files anew whenever an erasure is due. */
+    /** Starts polling for erasure requests, and rewrites all files whenever one is due. */
     void serve(Erasures erasures) {
         later(() -> eraseIfDue(erasures), PAUSE_MILLIS);
     }
@@ -161,7 +168,10 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** @param sequence RocksDB's, behind the deletions: compactions keep what an older snapshot can read */
+    /**
+     * @param sequence a RocksDB sequence number after the deletions. Compactions keep data that an older snapshot can
+     *     read, so the erasure waits for such snapshots
+     */
     private void erase(Erasures erasures, long request, long sequence) {
         try {
             long oldestSnapshot = database.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence");
@@ -193,7 +203,7 @@ final class Reclaimer implements AutoCloseable {
                 database.rocks().compactRange(database.family(table), null, null, whole);
             }
         }
-        for (ValueFiles files : valueFiles) {
+        for (BlobGarbageCollector files : blobGarbageCollector) {
             long lackingBytes = files.census().bytesLackingForRewrite();
             if (lackingBytes > 0) {
                 throw new StorageException(
@@ -211,7 +221,10 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** Each round flushes all tables. Where ranges are deleted all the time, the rounds move apart. */
+    /**
+     * The pause before the next round. Each round flushes all tables, so the pause grows if ranges are deleted
+     * continuously.
+     */
     private long restNanos() {
         rounds = System.nanoTime() - restsUntilNanos > TimeUnit.SECONDS.toNanos(MAX_REST_SECONDS)
                 ? 0
@@ -228,11 +241,11 @@ final class Reclaimer implements AutoCloseable {
         }
         try {
             endEmptying();
-            database.flushWhileKeptOpen(); // A deletion that is still in memory deletes nothing on disk.
+            database.flushWhileKeptOpen(); // A deletion that is still in the memtable frees nothing on disk.
             for (Span span : ranges) {
                 compact(span);
             }
-            for (ValueFiles files : valueFiles) {
+            for (BlobGarbageCollector files : blobGarbageCollector) {
                 if (!closed.get() && files.census().isWorthRewriting()) {
                     rewrite(files);
                 }
@@ -256,7 +269,7 @@ final class Reclaimer implements AutoCloseable {
     private void compact(Span span) throws RocksDBException {
         byte[] begin = span.begin().toArray();
         byte[] end = span.end().toArray();
-        // Few keys of large values may stand for much, and take no measurable room themselves.
+        // The keys of large values take no measurable space themselves, but a few of them may refer to much data.
         boolean mayHoldMuch =
                 span.table().values() == Table.Values.LARGE || database.hasFiles(span.table(), begin, end);
         if (!closed.get() && mayHoldMuch) {
@@ -267,7 +280,7 @@ final class Reclaimer implements AutoCloseable {
     private void rewrite(Runnable done) {
         try {
             endEmptying();
-            for (ValueFiles files : valueFiles) {
+            for (BlobGarbageCollector files : blobGarbageCollector) {
                 if (!closed.get()) {
                     rewrite(files);
                 }
@@ -284,14 +297,14 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private void rewrite(ValueFiles files) throws RocksDBException {
+    private void rewrite(BlobGarbageCollector files) throws RocksDBException {
         LOG.info(
                 "compacting blob files to reclaim deleted values table={}",
                 files.table().name());
         files.rewrite(whole);
     }
 
-    /** Ends what is under way; before the database is closed. */
+    /** Cancels the work in progress. Must be called before the database is closed. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -303,7 +316,7 @@ final class Reclaimer implements AutoCloseable {
         boolean interrupted = false;
         for (boolean ended = false; !ended; ) {
             try {
-                ended = thread.awaitTermination(1, TimeUnit.MINUTES); // It uses what is freed next.
+                ended = thread.awaitTermination(1, TimeUnit.MINUTES); // The thread uses the options freed below.
             } catch (InterruptedException e) {
                 interrupted = true;
             }

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store on one RocksDB. After {@link #close()} everything that came from it throws {@link IllegalStateException}.
+ * The store implementation on one RocksDB instance. After {@link #close()}, all objects obtained from the store throw
+ * {@link IllegalStateException}.
  */
 public final class RocksStore implements Store {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
@@ -38,12 +39,12 @@ public final class RocksStore implements Store {
     private final Database database;
     private final RangeNumbers numbers;
 
-    /** Changes that an error has interrupted: they are half made. */
+    /** Staged changes that an error has left partly applied. */
     private final List<StagedChanges> interrupted = new ArrayList<>();
 
     /**
-     * What takes back commits whose flush has failed. RocksDB refuses writes then, and makes the commit durable all the same
-     * when it goes on. So these are written before the next flush, and before anything else is done with ranges.
+     * Rollbacks of commits whose flush failed. RocksDB rejects writes at that point, yet makes the commit durable when
+     * it resumes. The rollbacks are therefore written before the next flush and before any other operation on ranges.
      */
     private final Queue<Runnable> takeBacks = new ConcurrentLinkedQueue<>();
 
@@ -72,9 +73,9 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Opens the store in the directory, or makes it there. One process at a time.
+     * Opens the store in the directory, creating it if necessary. Only one process may have it open.
      *
-     * @param tables all that the directory has, and maybe more
+     * @param tables all tables that exist in the directory, plus any new ones
      */
     public static RocksStore open(Path directory, List<Table> tables, RocksOptions options) {
         try {
@@ -111,7 +112,7 @@ public final class RocksStore implements Store {
             }
             writeTakeBacks();
             int number = numbers.take();
-            // No flush: whose range it is gets durable with what is in it, never later.
+            // No flush is needed: the assignment becomes durable no later than the range's content.
             numbers.assign(owner, number);
             return addLive(owner, new Range(number));
         } finally {
@@ -130,13 +131,13 @@ public final class RocksStore implements Store {
     }
 
     @Override
-    public StagedRange amend(String owner) {
+    public StagedRange stageChanges(String owner) {
         structure.lock();
         try {
             if (!live.containsKey(owner)) {
                 throw new IllegalArgumentException(owner + " has no range");
             }
-            return new Amending(amendment(owner, numbers.take()));
+            return new StagedUpdate(amendment(owner, numbers.take()));
         } finally {
             structure.unlock();
         }
@@ -164,7 +165,7 @@ public final class RocksStore implements Store {
             writeTakeBacks();
             LiveRange removed = live.get(owner);
             if (removed != null) {
-                numbers.remove(owner); // First: where it fails, a repetition must find the range.
+                numbers.remove(owner); // First, so that a retry still finds the range if this fails.
                 if (interrupted.stream().anyMatch(amendment -> amendment.owner().equals(owner))) {
                     numbers.endAmending(owner);
                     interrupted.removeIf(amendment -> amendment.owner().equals(owner));
@@ -210,7 +211,9 @@ public final class RocksStore implements Store {
         return database.isFailing();
     }
 
-    /** Whether a compaction has met damaged bytes. Writes fail from then on, and will again after each opening. */
+    /**
+     * Whether a compaction has found corrupt data. Writes fail from then on, and will fail again after each reopening.
+     */
     public boolean isDamaged() {
         return database.isDamaged();
     }
@@ -220,7 +223,7 @@ public final class RocksStore implements Store {
         return unflushedBytes.get();
     }
 
-    /** Flushes, then closes; closed all the same where the flush fails. */
+    /** Flushes, then closes. The store is closed even if the flush fails. */
     @Override
     public void close() {
         reclaimer.close();
@@ -236,7 +239,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Closes without flushing, which leaves on disk what a killed process would leave. */
+    /** Closes without flushing, which leaves the disk in the same state as a killed process would. */
     void abandon() {
         reclaimer.close();
         structure.lock();
@@ -328,7 +331,10 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** From then on the changes will be made, whatever happens: the next start goes on where this process can't. */
+    /**
+     * The commit point: after this call the changes are certain to be applied. If this process can't complete them, the
+     * next start does.
+     */
     void beginChanges(StagedChanges amendment) {
         structure.lock();
         try {
@@ -341,7 +347,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Without the lock at first: there may be much to do, and others must be able to flush. */
+    /** Applies the changes without holding the lock: that may take long, and other threads must be able to flush. */
     private void makeChanges(StagedChanges amendment) {
         LiveRange target = target(amendment);
         amendment.applyTo(target);
@@ -369,7 +375,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** What an earlier process has begun. */
+    /** Completes the staged changes that an earlier process had begun to apply. */
     private void finishAmending() {
         numbers.amended().forEach((owner, number) -> {
             if (live.containsKey(owner)) {
@@ -395,7 +401,10 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Deletes a range that is nobody's any more; durable some time, or done again at the next start. */
+    /**
+     * Deletes a range that no longer has an owner. The deletion becomes durable eventually, or is repeated at the next
+     * start.
+     */
     private void drop(@Nullable Range range) {
         if (range != null) {
             numbers.delete(range.number());
@@ -403,11 +412,11 @@ public final class RocksStore implements Store {
         }
     }
 
-    private final class Amending implements StagedRange {
+    private final class StagedUpdate implements StagedRange {
         private final StagedChanges amendment;
         private boolean begun;
 
-        Amending(StagedChanges amendment) {
+        StagedUpdate(StagedChanges amendment) {
             this.amendment = amendment;
         }
 

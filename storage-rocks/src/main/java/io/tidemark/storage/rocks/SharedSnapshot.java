@@ -2,13 +2,13 @@ package io.tidemark.storage.rocks;
 
 import org.rocksdb.Snapshot;
 
-/** The database at one moment, for as long as anybody reads there. For users who have entered the database. */
+/** A reference-counted RocksDB snapshot. Callers must have called {@code Database.enter()}. */
 final class SharedSnapshot {
     private final Database database;
     private final Snapshot snapshot;
     private int userCount = 1;
 
-    /** Takes a snapshot for its first user, the caller. */
+    /** Takes a snapshot; the caller holds the first reference. */
     SharedSnapshot(Database database) {
         this.database = database;
         snapshot = database.rocks().getSnapshot();
@@ -18,13 +18,13 @@ final class SharedSnapshot {
         return snapshot;
     }
 
-    /** One more user, while there is another. */
+    /** Adds a reference. Allowed only while another reference exists. */
     synchronized SharedSnapshot share() {
         userCount++;
         return this;
     }
 
-    /** Once by each user. */
+    /** Must be called once per reference. */
     synchronized void release() {
         userCount--;
         if (userCount == 0) {

@@ -10,9 +10,9 @@ import io.tidemark.storage.WriteBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes to a live range, collected in a range of their own: its entries are those that will be put, and beside them stand
- * the keys that will be deleted before. Making the changes twice leaves the same content, so whoever is interrupted begins
- * again.
+ * Changes to a live range, collected in a separate range. That range holds the entries to put, and a record of the
+ * deletions to apply before them. Applying the changes is idempotent, so an interrupted attempt restarts from the
+ * beginning.
  */
 final class StagedChanges {
     private static final int COPIED_AT_ONCE_BYTES = 1 << 20;
@@ -21,7 +21,7 @@ final class StagedChanges {
     private final LiveRange changes;
     private long deletions;
 
-    /** @param changes an empty range, or one that this process or an earlier one has filled */
+    /** @param changes an empty range, or one in which this or an earlier process has staged changes */
     StagedChanges(Database database, LiveRange changes) {
         this.database = database;
         this.changes = changes;
@@ -47,7 +47,7 @@ final class StagedChanges {
         changes.countWritten(buffered.bytes());
     }
 
-    /** Notes each deletion in the database's own table, where no owner's entries are. */
+    /** Records each deletion in the database's metadata table, which holds no entries of owners. */
     private final class Recorder implements BufferedBatch.Target {
         private final NativeBatch entries;
 
@@ -87,7 +87,7 @@ final class StagedChanges {
         }
     }
 
-    /** Makes the changes, in steps. */
+    /** Applies the changes in several batches. */
     void applyTo(LiveRange target) {
         Copier copier = new Copier(target);
         try (Cursor noted = changes.scan(Database.RANGES, Bytes.EMPTY, null)) {
@@ -138,7 +138,7 @@ final class StagedChanges {
 
         void write() {
             if (bytes > 0) {
-                target.amend(batch);
+                target.stageChanges(batch);
                 batch = target.batch();
                 bytes = 0;
             }

@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at a store's directory before RocksDB may write to it, and changes nothing. RocksDB deletes each file that its MANIFEST
- * doesn't name, takes a MANIFEST without its end for an interrupted write, and makes an empty one if CURRENT is missing.
+ * A read-only check of a store's directory before RocksDB may write to it. The check is needed because RocksDB deletes
+ * every file that its MANIFEST doesn't list, treats a truncated MANIFEST as an interrupted write, and creates an empty
+ * MANIFEST if CURRENT is missing.
  */
 final class StartCheck {
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
@@ -53,7 +54,7 @@ final class StartCheck {
         if (Files.notExists(directory)) {
             return;
         }
-        // RocksDB's own lock: the files of a running process change, and would look damaged.
+        // Takes RocksDB's own lock: the files of a running process change, and would appear corrupt.
         try (FileChannel lock =
                 FileChannel.open(directory.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {

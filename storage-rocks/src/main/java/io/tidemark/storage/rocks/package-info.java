@@ -1,9 +1,11 @@
 /**
- * The store on RocksDB: {@link io.tidemark.storage.rocks.RocksStore}. The only package that knows RocksDB.
+ * The RocksDB implementation of the store: {@link io.tidemark.storage.rocks.RocksStore}. No other package depends on
+ * RocksDB.
  *
- * <p>One database per node, one column family per table, no write-ahead log: the Raft log is one. A key is its range's
- * number (4 bytes) and the key inside the range. Two locks, taken in this order: {@code RocksStore.structure}
- * (which owners have which range; flushes) and {@code Database.lifetime} (what is open).
+ * <p>There is one database per node and one column family per table. Data is written without a write-ahead log, because
+ * the Raft log serves as one. A key consists of its range number (4 bytes) and the key within the range. Two locks are
+ * taken in this order: {@code RocksStore.structure} (range assignments and flushes) and {@code Database.lifetime}
+ * (native objects).
  */
 @NullMarked
 package io.tidemark.storage.rocks;

@@ -3,7 +3,7 @@ package io.tidemark.storage.runtime;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes the threads of all modules, which don't keep the process alive. {@code docs/architecture.md} lists their names. */
+/** Daemon thread factories for all modules. {@code docs/architecture.md} lists the thread names. */
 public final class DaemonThreads {
     private DaemonThreads() {}
 

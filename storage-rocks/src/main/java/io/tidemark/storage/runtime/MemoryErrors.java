@@ -8,16 +8,20 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the process that memory or threads have run out, where the error would otherwise end in a future or a refusal. It
- * strikes in the middle of anything, so no module can say what it has left half done.
+ * Reports exhaustion of memory or threads to the process when the error would otherwise be swallowed by a future or
+ * turned into a rejection. Such an error can occur at any point, so no module can tell which operations it left
+ * incomplete.
  */
 public final class MemoryErrors {
-    /** Causes may form a circle. */
+    /** Bounds the search, because a cause chain may be cyclic. */
     private static final int CAUSES_MAX = 16;
 
     private MemoryErrors() {}
 
-    /** Gives an {@link OutOfMemoryError} among the causes to the handler of uncaught errors, and does nothing for others. */
+    /**
+     * If the cause chain contains an {@link OutOfMemoryError}, passes that error to the uncaught exception handler.
+     * Ignores all other failures.
+     */
     public static void report(@Nullable Throwable thrown) {
         Throwable cause = thrown;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++, cause = cause.getCause()) {
@@ -29,7 +33,10 @@ public final class MemoryErrors {
         }
     }
 
-    /** Of one thread. A scheduler keeps what its tasks throw to itself: this one {@link #report}s it. */
+    /**
+     * A single-threaded scheduler that passes its tasks' failures to {@link #report}. An ordinary scheduler swallows
+     * them.
+     */
     public static ScheduledExecutorService reportingScheduler(ThreadFactory thread) {
         return new ScheduledThreadPoolExecutor(1, thread) {
             @Override

@@ -32,7 +32,7 @@ import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Each way in which stored bytes are lost is reported as damage, wherever it is met. */
+/** Every kind of data loss is reported as corruption, by whichever operation finds it. */
 class DamageTest {
     private static final Table LARGE = new Table("payloads", Table.Values.LARGE);
     private static final RocksOptions MODEST = new RocksOptions(8 << 20, 4 << 20, 1, null);
@@ -45,7 +45,7 @@ class DamageTest {
         FLIPPED,
         TRUNCATED,
         MISSING,
-        /** A directory in the file's place opens, and each read of it fails as on a bad sector. */
+        /** Replaces the file with a directory, which opens but fails every read, like a bad sector. */
         UNREADABLE;
 
         void strike(Path file) throws IOException {
@@ -66,7 +66,7 @@ class DamageTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLostValueCostsOnlyItsOwner(Harm harm) throws IOException {
+    void aLostValueAffectsOnlyItsOwner(Harm harm) throws IOException {
         fill("hit", 0, 1, 2);
         Path file = newest(".blob");
         fill("sound", 0);
@@ -83,7 +83,7 @@ class DamageTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLostTableFileIsDamageAtTheStartOrInTheRead(Harm harm) throws IOException {
+    void aLostTableFileIsReportedAsCorruptionAtStartOrOnRead(Harm harm) throws IOException {
         fill("hit", 0);
         harm.strike(newest(".sst"));
 
@@ -97,7 +97,7 @@ class DamageTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCompactionThatMeetsALostValueMarksTheStoreAsDamaged(Harm harm) throws IOException {
+    void aCompactionThatFindsALostValueMarksTheStoreAsDamaged(Harm harm) throws IOException {
         fill("hit", 0, 1, 2);
         harm.strike(newest(".blob"));
         Database database = new Database(directory, List.of(LARGE), MODEST);
@@ -113,7 +113,7 @@ class DamageTest {
 
     @ParameterizedTest
     @EnumSource
-    void aScrubNamesTheLostValuesAndReadsTheOthers(Harm harm) throws IOException {
+    void aScrubReportsTheLostValuesAndReadsTheOthers(Harm harm) throws IOException {
         fill("a", 0, 2, 4);
         fill("a", 1);
         harm.strike(newest(".blob"));
@@ -125,10 +125,12 @@ class DamageTest {
         }
     }
 
-    /** A link to itself stands for a lack of descriptors or permissions: the file is there, and can't be opened. */
+    /**
+     * A symbolic link to itself simulates a lack of descriptors or permissions: the file exists but can't be opened.
+     */
     @ParameterizedTest
     @ValueSource(strings = {".sst", ".blob"})
-    void aFileThatCannotBeOpenedIsNoDamage(String suffix) throws IOException {
+    void aFileThatCannotBeOpenedIsNotCorruption(String suffix) throws IOException {
         fill("a", 0);
         Path file = newest(suffix);
         Files.delete(file);
@@ -151,7 +153,7 @@ class DamageTest {
         "false, While appending to file, No space left on device",
         "false, While open a file for appending, Read-only file system"
     })
-    void onlyFailedReadsAreDamage(boolean isDamage, String operation, String error) {
+    void onlyFailedReadsCountAsCorruption(boolean isDamage, String operation, String error) {
         String message = operation + ": /store/000009.sst: " + error;
         Status status = new Status(Status.Code.IOError, Status.SubCode.None, message);
 
@@ -159,13 +161,13 @@ class DamageTest {
     }
 
     @Test
-    void aScrubEndsAtLostKeys() throws IOException {
+    void aScrubStopsAtLostKeys() throws IOException {
         fill("a", 0);
         Harm.FLIPPED.strike(newest(".sst"));
 
         RocksStore store = open();
 
-        // If a compaction has met the damage meanwhile, closing fails, too.
+        // If a compaction has found the corruption in the meantime, closing fails too.
         assertThatThrownBy(() -> {
                     try (store) {
                         scrub(store);
@@ -194,7 +196,7 @@ class DamageTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLostValueThatWasWrittenAgainStopsNoCompaction(Harm harm) throws Exception {
+    void aLostValueThatWasRewrittenDoesNotFailCompaction(Harm harm) throws Exception {
         fill("a", 0, 2);
         fill("a", 1);
         harm.strike(newest(".blob"));
@@ -215,7 +217,7 @@ class DamageTest {
     private static void moveAllValues(Database database) throws RocksDBException {
         try (CompactRangeOptions whole =
                 new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
-            new ValueFiles(database, LARGE).rewrite(whole);
+            new BlobGarbageCollector(database, LARGE).rewrite(whole);
         }
     }
 
@@ -240,7 +242,7 @@ class DamageTest {
         return RocksStore.open(directory, List.of(LARGE), MODEST);
     }
 
-    /** Writes one table file and one value file. */
+    /** Writes one table file and one blob file. */
     private void fill(String owner, int... keys) {
         try (RocksStore store = open()) {
             GroupStore group = store.open(owner);
@@ -253,7 +255,7 @@ class DamageTest {
         }
     }
 
-    /** A table file has the name of its table among its properties. */
+    /** A table file's properties contain the name of its table. */
     private Path newest(String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

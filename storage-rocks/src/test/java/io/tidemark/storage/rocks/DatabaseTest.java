@@ -19,7 +19,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 
-/** What RocksDB doesn't do by itself. */
+/** The guarantees that {@code Database} adds to RocksDB. */
 class DatabaseTest {
     private static final List<Table> TABLES = IntStream.range(0, 4)
             .mapToObj(number -> new Table("table" + number, Table.Values.SMALL))
@@ -29,7 +29,7 @@ class DatabaseTest {
     @TempDir
     Path directory;
 
-    /** RocksDB may wait for the earlier flush only. Whether it does depends on the table, so each has its turn. */
+    /** RocksDB may wait only for the earlier flush. That depends on the table, so every table is tested. */
     @Test
     void aFlushDuringAnEarlierOneWaitsForItsOwnRows() throws RocksDBException {
         for (Table late : TABLES) {
@@ -53,7 +53,7 @@ class DatabaseTest {
     }
 
     @Test
-    void aFlushOfNothingNeedsNoRoom() throws RocksDBException {
+    void anEmptyFlushNeedsNoDiskSpace() throws RocksDBException {
         Database database = new Database(directory, TABLES, OPTIONS);
         try {
             put(database, TABLES.get(0), "row", 1);
@@ -68,7 +68,7 @@ class DatabaseTest {
         }
     }
 
-    /** A full disk is relieved by deleting streams, so that must not take what is left. */
+    /** Operators free a full disk by deleting streams, so a deletion must not use up the remaining space. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void destroyingARangeReservesNoDiskSpace() throws Exception {

@@ -25,7 +25,7 @@ class DeletionsTest {
     }
 
     @Test
-    void singleDeletionsAreDueOnceManyHaveComeToAnEnd() {
+    void singleDeletionsAreDueAfterALargeBurstHasFinished() {
         deletions.key(TABLE, 2, key(5000));
         for (int i = 0; i < 1000; i++) {
             deletions.key(TABLE, 1, key(i));
@@ -38,7 +38,7 @@ class DeletionsTest {
     }
 
     @Test
-    void deletionsThatNeverEndAreDueRarely() {
+    void continuousDeletionsAreDueRarely() {
         List<Deletions.Span> due = new ArrayList<>();
         for (int i = 0; i < 2 * Deletions.LOOKS_PER_SWEEP; i++) {
             deletions.span(TABLE, 1, key(1), key(2));

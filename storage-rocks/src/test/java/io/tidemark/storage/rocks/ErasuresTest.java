@@ -30,10 +30,10 @@ final class ErasuresTest {
     @TempDir
     private Path directory;
 
-    /** Short values lie with their keys, long ones in files of their own. */
+    /** Short values are stored with their keys, long ones in blob files. */
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
-    void whatWasDeletedLeavesTheFilesAlsoAfterARestart(int repeats) {
+    void deletedDataIsErasedFromTheFilesEvenAfterARestart(int repeats) {
         try (RocksStore store = open()) {
             GroupStore range = store.open("a");
             WriteBatch written = range.batch();

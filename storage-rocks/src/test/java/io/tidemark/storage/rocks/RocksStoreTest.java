@@ -51,7 +51,7 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     @Test
-    void whatIsUsedAfterTheStoreWasClosedThrows() {
+    void useAfterCloseThrows() {
         GroupStore group = store.open("a");
         put(group, "k", "v");
         View view = group.view();
@@ -67,9 +67,9 @@ class RocksStoreTest extends StoreContractTest {
         view.close();
     }
 
-    /** What is small stays in memory once it was read, what is large never. */
+    /** Small values stay cached after a read; large values are never cached. */
     @Test
-    void whoMustNotWaitForTheDiskIsToldWhereItIsNeeded() {
+    void inMemoryReadsThrowIfTheyNeedTheDisk() {
         GroupStore group = store.open("a");
         WriteBatch batch = group.batch();
         batch.put(SMALL, bytes("k"), bytes("v"));
@@ -95,9 +95,9 @@ class RocksStoreTest extends StoreContractTest {
         assertThatThrownBy(() -> inMemory.get(SMALL, bytes("k"))).isInstanceOf(IllegalStateException.class);
     }
 
-    /** What isn't flushed is charged to the cache. */
+    /** Unflushed writes are charged to the cache. */
     @Test
-    void writesLeaveRoomForWhatIsRead() {
+    void writesLeaveCacheSpaceForReads() {
         for (long heapMegabytes : new long[] {64, 1024, 65_536}) {
             RocksOptions options = RocksOptions.forMachine(heapMegabytes << 20, 2);
             long readMegabytes = (options.blockCacheBytes() - options.writeBufferBytes()) >> 20;
@@ -106,7 +106,7 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     @Test
-    void aTableThatWasForgottenIsRefused() {
+    void aStoreWithAnUndeclaredTableIsRefused() {
         store.close();
 
         assertThatThrownBy(() -> RocksStore.open(directory, List.of(SMALL), MODEST))
@@ -136,7 +136,7 @@ class RocksStoreTest extends StoreContractTest {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.mapToLong(file -> file.toFile().length()).sum() >> 20;
         } catch (IOException | UncheckedIOException e) {
-            return Long.MAX_VALUE; // A file went during the look.
+            return Long.MAX_VALUE; // A file was deleted during the listing.
         }
     }
 
@@ -148,7 +148,7 @@ class RocksStoreTest extends StoreContractTest {
         }
     }
 
-    /** Power is cut when some of the changes are made, and durable. */
+    /** Power is cut when only some of the changes are applied and durable. */
     @Test
     void changesThatHaveBegunAreFinishedByTheNextStart() {
         GroupStore group = store.open("a");
@@ -166,7 +166,7 @@ class RocksStoreTest extends StoreContractTest {
         View during = group.view();
         WriteBatch half = group.batch();
         half.delete(SMALL, bytes("gone"));
-        ((LiveRange) group).amend(half);
+        ((LiveRange) group).stageChanges(half);
         store.flush();
 
         assertThat(forward(group.view(), Bytes.EMPTY, null)).containsExactly("changed=old", "gone=old", "stays=old");
@@ -186,9 +186,9 @@ class RocksStoreTest extends StoreContractTest {
         assertThat(forward(store.open("a"), Bytes.EMPTY, null)).containsExactly("changed=newest", "stays=old");
     }
 
-    /** One old range that stays keeps RocksDB from deleting younger files by their age. */
+    /** One surviving old range keeps RocksDB from deleting newer files by age. */
     @Test
-    void destroyedRangeGivesItsSpaceBack() {
+    void theSpaceOfADestroyedRangeIsReclaimed() {
         fill("old", 1);
         for (int i = 0; i < 3; i++) {
             fill("large", 40);
@@ -225,7 +225,7 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     @Test
-    void destroyedRangeGivesItsSpaceBackWhereAnotherSharesItsFiles() {
+    void theSpaceOfADestroyedRangeIsReclaimedIfAnotherSharesItsFiles() {
         fill("old", 1);
         for (int i = 0; i < 40; i++) {
             put("small", i, 1000);
@@ -255,7 +255,7 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     @Test
-    void aDamagedFirstValueCostsOnlyItsOwner() throws IOException {
+    void aCorruptFirstValueAffectsOnlyItsOwner() throws IOException {
         put("hit", 0, 10_000);
         put("sound", 0, 10_000);
         store.close();
@@ -275,7 +275,7 @@ class RocksStoreTest extends StoreContractTest {
     }
 
     @Test
-    void aDestructionThatFailsLeavesTheRangeToItsRepetition(@TempDir Path elsewhere) throws IOException {
+    void aFailedDestructionKeepsTheRangeForARetry(@TempDir Path elsewhere) throws IOException {
         put(store.open("a"), "k", "v");
         Path away = Files.move(directory, elsewhere.resolve("away"));
         assertThatThrownBy(store::flush).isInstanceOf(StorageException.class);
@@ -287,10 +287,10 @@ class RocksStoreTest extends StoreContractTest {
         cutPower(store);
     }
 
-    /** After a lack of room RocksDB goes on by itself, and makes durable what the failed flush had begun with. */
+    /** After a full disk RocksDB resumes automatically, and makes the data of the failed flush durable. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aCommitWhoseFlushFailsIsTakenBack() throws IOException {
+    void aCommitWhoseFlushFailsIsRolledBack() throws IOException {
         put(store.open("a"), "k", "old");
         store.flush();
         List<Path> nextFiles = new ArrayList<>();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** A start that can't account for the store's files refuses, each time, and leaves them as they are. */
+/** If the store's files can't be accounted for, every start fails and leaves the files unchanged. */
 class StartCheckTest {
     private static final Table LARGE = new Table("large", Table.Values.LARGE);
     private static final RocksOptions MODEST = new RocksOptions(8 << 20, 4 << 20, 1, null);
@@ -56,7 +56,7 @@ class StartCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "MANIFEST-999999\n", "\0\0\0\0"})
-    void aDamagedCurrent(String content) throws IOException {
+    void aCorruptCurrentFileIsRefused(String content) throws IOException {
         Files.writeString(directory.resolve("CURRENT"), content);
 
         assertRefused(
@@ -72,10 +72,10 @@ class StartCheckTest {
         assertRefused(CorruptException.class, "MANIFEST");
     }
 
-    /** To RocksDB both look like a write that a power cut has interrupted. */
+    /** To RocksDB, both cases look like a write interrupted by a power loss. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aManifestThatHasLostAFlush(boolean isZeroed) throws IOException {
+    void aManifestThatHasLostAFlushIsRefused(boolean isZeroed) throws IOException {
         byte[] whole = Files.readAllBytes(manifest());
         byte[] head = Arrays.copyOf(whole, manifestBytesAtFirstFlush);
         Files.write(manifest(), isZeroed ? Arrays.copyOf(head, whole.length) : head);
@@ -87,7 +87,7 @@ class StartCheckTest {
     }
 
     @Test
-    void aManifestThatHasLostACompaction() throws IOException, RocksDBException {
+    void aManifestThatHasLostACompactionIsRefused() throws IOException, RocksDBException {
         Database database = new Database(directory, List.of(LARGE), MODEST);
         byte[] before = Files.readAllBytes(manifest());
         database.rocks().compactRange(database.family(Database.RANGES));
@@ -97,9 +97,9 @@ class StartCheckTest {
         assertRefused(CorruptException.class, "MANIFEST");
     }
 
-    /** Earlier builds leave that behind at their first start without CURRENT. */
+    /** Earlier builds leave such a MANIFEST behind on their first start without CURRENT. */
     @Test
-    void theManifestOfAnEmptyDatabase() throws IOException, RocksDBException {
+    void theManifestOfAnEmptyDatabaseIsRefused() throws IOException, RocksDBException {
         Path empty = Files.createDirectory(directory.resolve("empty"));
         RocksDB.open(empty.toString()).close();
         String name = Files.readString(empty.resolve("CURRENT")).strip();
@@ -121,7 +121,7 @@ class StartCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\0\0", "9999999999999999 0000000000000000\n"})
-    void aDamagedNoteOfTheLastFlushIsIgnored(String content) throws IOException {
+    void aCorruptFlushMarkerFileIsIgnored(String content) throws IOException {
         Files.writeString(directory.resolve("FLUSHED"), content);
 
         assertWhole();
@@ -139,7 +139,7 @@ class StartCheckTest {
     }
 
     @Test
-    void aNewerTableFormatIsNoDamageAndAFlippedBitThereIs() throws IOException {
+    void aNewerTableFormatIsNotCorruptionButAFlippedBitInItIs() throws IOException {
         Path table = files(".sst").get(0);
         byte[] content = Files.readAllBytes(table);
         int versionAt = content.length - 12;
@@ -154,7 +154,7 @@ class StartCheckTest {
         assertRefused(CorruptException.class, "format_version 15");
     }
 
-    /** RocksDB opens only some table files at a start. */
+    /** RocksDB opens only some of the table files at startup. */
     @Test
     void aNewerTableFormatIsFoundInTheOptionsFile() throws IOException {
         for (Path options : files("OPTIONS-")) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Table;
-import io.tidemark.storage.rocks.ValueFiles.Census;
+import io.tidemark.storage.rocks.BlobGarbageCollector.Census;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +35,12 @@ class ValueFilesTest {
     private Path directory;
 
     private Database database;
-    private ValueFiles files;
+    private BlobGarbageCollector files;
 
     @BeforeEach
     void open() {
         database = new Database(directory, List.of(LARGE), RocksOptions.defaults());
-        files = new ValueFiles(database, LARGE);
+        files = new BlobGarbageCollector(database, LARGE);
     }
 
     @AfterEach
@@ -49,7 +49,7 @@ class ValueFilesTest {
     }
 
     @Test
-    void whatOnlyGrowsIsWrittenOnce() throws IOException, RocksDBException {
+    void appendOnlyDataIsWrittenOnce() throws IOException, RocksDBException {
         write(0, 1000);
         List<Path> first = names();
         for (int key = 1; key < FLUSHES; key++) {
@@ -64,7 +64,7 @@ class ValueFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5, FLUSHES})
-    void filesThatFewValuesKeepAreEmptiedAlsoWhereNothingIsWritten(int count) throws RocksDBException {
+    void filesWithFewLiveValuesAreCollectedEvenWithoutWrites(int count) throws RocksDBException {
         for (int key = 0; key < count; key++) {
             write(key, FLUSHES * MEGABYTE / count);
         }
@@ -79,7 +79,7 @@ class ValueFilesTest {
                 .hasSize(1000);
     }
 
-    /** The thread that would end the emptying waits for that compaction. */
+    /** The thread that would stop garbage collection is waiting for that compaction. */
     @Test
     void nothingIsMovedWhileADeletedRangeIsCompacted() throws IOException, RocksDBException {
         database.rocks()
@@ -120,7 +120,7 @@ class ValueFilesTest {
     }
 
     @Test
-    void lessGarbageIsWastefulOnADiskThatRunsFull() {
+    void theGarbageLimitIsLowerOnANearlyFullDisk() {
         long alive = 100L << 30;
 
         assertThat(new Census(1600, alive, alive / 5, alive / 10).isWasteful()).isTrue();
@@ -128,13 +128,13 @@ class ValueFilesTest {
     }
 
     @Test
-    void noMoreIsMovedAtOnceThanHalfOfTheDisksRoomTakes() {
+    void oneCollectionMovesAtMostHalfOfTheFreeSpace() {
         long alive = 100L << 30;
 
         assertThat(new Census(2000, alive, alive / 3, alive).shareToEmpty()).isEqualTo(0.05);
-        assertThat(filesToEmpty(new Census(2000, alive, alive / 3, 20 * ValueFiles.FILE_BYTES)))
+        assertThat(filesToEmpty(new Census(2000, alive, alive / 3, 20 * BlobGarbageCollector.FILE_BYTES)))
                 .isEqualTo(10);
-        assertThat(filesToEmpty(new Census(49, alive, alive / 3, 2 * ValueFiles.FILE_BYTES)))
+        assertThat(filesToEmpty(new Census(49, alive, alive / 3, 2 * BlobGarbageCollector.FILE_BYTES)))
                 .isOne();
         assertThat(new Census(2000, alive, alive / 3, 0).shareToEmpty()).isZero();
     }
@@ -142,7 +142,7 @@ class ValueFilesTest {
     @Test
     void onlyAWastefulStoreWithoutRoomForOneFileLacksRoom() {
         long alive = 100L << 30;
-        long room = 2 * ValueFiles.FILE_BYTES;
+        long room = 2 * BlobGarbageCollector.FILE_BYTES;
 
         assertThat(new Census(2000, alive, alive / 3, room - 1).lacksRoom()).isTrue();
         assertThat(new Census(2000, alive, alive / 3, room).lacksRoom()).isFalse();
@@ -173,7 +173,7 @@ class ValueFilesTest {
         }
     }
 
-    /** One file, with a value of each range. */
+    /** Writes one file with one value from each range. */
     private void write(int key, int passingBytes) {
         put(KEPT, key, 1000);
         put(PASSING, key, passingBytes);

@@ -3,19 +3,20 @@ package io.tidemark.stream.command;
 import io.tidemark.raft.FeatureLevels;
 
 /**
- * By which rules an entry is applied: one replica may apply it before an upgrade and another one after, and both have to come
- * to the same state. Each entry names those of the cluster's feature level, as its leader knew it. A new leader may not
- * know of a raised level yet, so newer rules must leave a state that the ones before can go on with. Oldest first.
+ * The version of the apply logic that a log entry uses. One replica may apply an entry before an upgrade and another
+ * after, and both must reach the same state. Each entry therefore carries the version for the cluster's feature level,
+ * as known to the leader. A new leader may not yet know that the level was raised, so each version must leave a state
+ * that the earlier versions can continue from. Constants are ordered oldest first.
  */
 public enum ApplyVersion {
-    /** Of entries that name none. */
+    /** Used for entries that carry no version. */
     UP_TO_FORMAT_5(1),
     FORMAT_6(6),
     FORMAT_7(7);
 
     private static final ApplyVersion[] ALL = values();
 
-    /** The newest that this build knows. */
+    /** The newest version that this build supports. */
     public static final ApplyVersion CURRENT = at(FeatureLevels.BUILD.newest());
 
     private final int level;
@@ -24,7 +25,7 @@ public enum ApplyVersion {
         this.level = level;
     }
 
-    /** The newest rules that all nodes of a cluster with this feature level know. */
+    /** The newest version that all nodes of a cluster at this feature level support. */
     public static ApplyVersion at(int level) {
         int newest = ALL.length - 1;
         while (newest > 0 && ALL[newest].level > level) {

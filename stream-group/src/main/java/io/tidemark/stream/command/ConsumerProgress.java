@@ -3,10 +3,9 @@ package io.tidemark.stream.command;
 import java.util.List;
 
 /**
- * One consumer's share of a {@link StreamCommand.RecordProgress}: first the acks, then the deliveries.
+ * One consumer's part of a {@link StreamCommand.RecordProgress}. Settlements are applied before deliveries.
  *
- * @param resets how often the consumer had begun anew when the deliveries were chosen: after another reset they aren't
- *     recorded
+ * @param resets the consumer's reset count when the deliveries were chosen; after a further reset they are not recorded
  */
 public record ConsumerProgress(
         String consumerId, List<Settlement> settlements, List<Delivery> deliveries, long resets) {
@@ -20,50 +19,56 @@ public record ConsumerProgress(
     }
 
     /**
-     * What a client said of a delivered message.
+     * An ack, nak or other outcome of a delivered message.
      *
-     * @param delayNanos for {@code NAK}: redeliver after so long, -1 where no delay was given
-     * @param reason for {@code TERMINATE}: the client's words, where they are to be kept; else empty
-     * @param consumerSequence for {@code POSITION}: which delivery that was; else 0
+     * @param delayNanos for {@code NAK}: the redelivery delay, or -1 if none was given
+     * @param reason for {@code TERMINATE}: the client's reason, if it must be kept; otherwise empty
+     * @param consumerSequence for {@code POSITION}: the consumer sequence of that delivery; otherwise 0
      */
     public record Settlement(Kind kind, long streamSequence, long delayNanos, String reason, long consumerSequence) {
         public Settlement(Kind kind, long streamSequence, long delayNanos) {
             this(kind, streamSequence, delayNanos, "", 0);
         }
 
-        /** The client gives a message up. */
+        /** The client terminates a message. */
         public static Settlement terminate(long streamSequence, String reason) {
             return new Settlement(Kind.TERMINATE, streamSequence, -1, reason, 0);
         }
 
-        /** The client has got all up to this message. */
+        /** The client has received all messages up to this one. */
         public static Settlement position(long streamSequence, long consumerSequence) {
             return new Settlement(Kind.POSITION, streamSequence, -1, "", consumerSequence);
         }
 
-        /** The codes stand in the log. */
+        /** The kind of settlement. The codes are stored in the log. */
         public enum Kind {
             ACK,
             TERMINATE,
             NAK,
-            /** As {@link #SET_ASIDE}, in older logs: an interest stream let go of the message when its consumers changed. */
+            /**
+             * Like {@link #SET_ASIDE}, in older logs: an interest stream released the message when its consumers
+             * changed.
+             */
             GIVE_UP,
-            /** A recorded delivery never left: its count is lowered, it is first in line again. */
+            /**
+             * A recorded delivery was never sent. The delivery count is decremented, and the message is redelivered
+             * first.
+             */
             TAKE_BACK,
-            /** Position of a consumer without acks: everything up to the sequence was delivered. */
+            /** The position of a consumer without per-message acks: all messages up to the sequence were delivered. */
             POSITION,
-            /** Delivered {@code max_deliver} times and not acked in time: no longer pending, and not settled either. */
+            /** Delivered {@code max_deliver} times and not acked in time: no longer pending, but not settled either. */
             SET_ASIDE
         }
     }
 
     /**
-     * A delivery that is about to leave, or that waits for somebody to ask for it.
+     * A delivery that is about to be sent, or that is prefetched and waits for a pull request.
      *
-     * @param count which delivery of the message it is, from 1; 0: this is the last one that left, and those that were
-     *     recorded behind it are withdrawn. Of a consumer without acks, which tells only how far it is: 2, and 1 in older
-     *     logs, where a purge could make it forget how much it had given. {@link #PASSED_OVER}: it isn't delivered yet,
-     *     though later ones are
+     * @param count the delivery count, from 1. 0 marks the last delivery that was sent, and withdraws those recorded
+     *     after it. {@link #PASSED_OVER} means that the message is skipped for now while later ones are delivered. A
+     *     consumer without acks reports only its position and uses 2; older logs use 1, with which a purge could make
+     *     the consumer lose count of its deliveries
      */
     public record Delivery(long streamSequence, long consumerSequence, int count) {
         public static final int PASSED_OVER = -1;

@@ -27,7 +27,7 @@ import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands as protobuf, as they stand in the log. */
+/** Converts log entries to and from protobuf. */
 final class EntryMapping {
     private static final List<FrameOperation.Erase> ERASE_NUMBERS =
             List.of(FrameOperation.Erase.OVERWRITE, FrameOperation.Erase.UNLINK);
@@ -52,18 +52,18 @@ final class EntryMapping {
             case REMOVE_EXPIRED ->
                 record.setRemoveExpired(RemoveExpiredRecord.newBuilder()
                         .setCutoffNanos(((StreamCommand.RemoveExpired) command).cutoffNanos()));
-            case FREE -> record.setFree(record((StreamCommand.Free) command));
+            case FREE -> record.setFree(record((StreamCommand.Maintain) command));
             case MARK_INACTIVE ->
                 record.setMarkInactive(MarkInactiveRecord.newBuilder()
                         .setConsumerId(((StreamCommand.MarkInactive) command).consumerId()));
-            case PLACE -> record.setPlace(write((StreamCommand.Place) command));
-            case TAKE -> record.setTake(write((StreamCommand.Take) command));
-            case RECEIVE -> record.setReceive(write((StreamCommand.Receive) command));
+            case PLACE -> record.setPlace(write((StreamCommand.AppendAtSequences) command));
+            case TAKE -> record.setTake(write((StreamCommand.AppendSourced) command));
+            case RECEIVE -> record.setReceive(write((StreamCommand.ReceiveDeadLetters) command));
             case HANDED_ON ->
                 record.setHandedOn(HandedOnRecord.newBuilder()
-                        .setTarget(((StreamCommand.HandedOn) command).target())
-                        .setLastNumber(((StreamCommand.HandedOn) command).lastNumber())
-                        .setRefused(((StreamCommand.HandedOn) command).isRefused()));
+                        .setTarget(((StreamCommand.DeadLettersForwarded) command).target())
+                        .setLastNumber(((StreamCommand.DeadLettersForwarded) command).lastNumber())
+                        .setRefused(((StreamCommand.DeadLettersForwarded) command).isRefused()));
             case RESET_CONSUMER -> record.setResetConsumer(write((StreamCommand.ResetConsumer) command));
             case LEAVE -> record.setLeave(EMPTY);
             case DROP ->
@@ -92,7 +92,7 @@ final class EntryMapping {
             case REMOVE_EXPIRED ->
                 new StreamCommand.RemoveExpired(record.getRemoveExpired().getCutoffNanos());
             case FREE ->
-                new StreamCommand.Free(
+                new StreamCommand.Maintain(
                         record.getFree().getLimit(),
                         record.getFree().getZonesList(),
                         record.getFree().hasRoomBytes() ? record.getFree().getRoomBytes() : Long.MAX_VALUE);
@@ -102,7 +102,7 @@ final class EntryMapping {
             case TAKE -> read(record.getTake());
             case RECEIVE -> read(record.getReceive());
             case HANDED_ON ->
-                new StreamCommand.HandedOn(
+                new StreamCommand.DeadLettersForwarded(
                         record.getHandedOn().getTarget(),
                         record.getHandedOn().getLastNumber(),
                         record.getHandedOn().getRefused());
@@ -237,7 +237,7 @@ final class EntryMapping {
                 .build();
     }
 
-    private static TakeRecord write(StreamCommand.Take command) {
+    private static TakeRecord write(StreamCommand.AppendSourced command) {
         return TakeRecord.newBuilder()
                 .setSource(command.source())
                 .setPrevious(command.previous())
@@ -248,8 +248,8 @@ final class EntryMapping {
                 .build();
     }
 
-    private static StreamCommand.Take read(TakeRecord record) {
-        return new StreamCommand.Take(
+    private static StreamCommand.AppendSourced read(TakeRecord record) {
+        return new StreamCommand.AppendSourced(
                 record.getSource(),
                 record.getPrevious(),
                 MessageBlock.parse(ProtoBytes.unwrap(record.getMessages())),
@@ -266,7 +266,7 @@ final class EntryMapping {
                 .build();
     }
 
-    private static PlaceRecord write(StreamCommand.Place command) {
+    private static PlaceRecord write(StreamCommand.AppendAtSequences command) {
         return PlaceRecord.newBuilder()
                 .setMessages(ProtoBytes.wrap(command.messages().bytes()))
                 .setLastSequence(command.lastSequence())
@@ -275,15 +275,15 @@ final class EntryMapping {
                 .build();
     }
 
-    private static StreamCommand.Place read(PlaceRecord record) {
-        return new StreamCommand.Place(
+    private static StreamCommand.AppendAtSequences read(PlaceRecord record) {
+        return new StreamCommand.AppendAtSequences(
                 MessageBlock.parse(ProtoBytes.unwrap(record.getMessages())),
                 read(record.getPlacesList()),
                 record.getLastSequence(),
                 record.getHeedsLimits());
     }
 
-    private static ReceiveRecord write(StreamCommand.Receive command) {
+    private static ReceiveRecord write(StreamCommand.ReceiveDeadLetters command) {
         return ReceiveRecord.newBuilder()
                 .setSender(command.sender())
                 .addAllNumbers(write(command.numbers()))
@@ -291,8 +291,8 @@ final class EntryMapping {
                 .build();
     }
 
-    private static StreamCommand.Receive read(ReceiveRecord record) {
-        return new StreamCommand.Receive(
+    private static StreamCommand.ReceiveDeadLetters read(ReceiveRecord record) {
+        return new StreamCommand.ReceiveDeadLetters(
                 record.getSender(),
                 read(record.getNumbersList()),
                 MessageBlock.parse(ProtoBytes.unwrap(record.getMessages())));
@@ -313,7 +313,7 @@ final class EntryMapping {
                 .toList();
     }
 
-    private static FreeRecord.Builder record(StreamCommand.Free free) {
+    private static FreeRecord.Builder record(StreamCommand.Maintain free) {
         FreeRecord.Builder record =
                 FreeRecord.newBuilder().setLimit(free.limit()).addAllZones(free.zones());
         return free.roomBytes() == Long.MAX_VALUE ? record : record.setRoomBytes(free.roomBytes());

@@ -4,20 +4,20 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
-/** What a numbered frame carries: everything that a repetition would harm. */
+/** The operation in a numbered frame. Frames carry all operations that are not idempotent. */
 public sealed interface FrameOperation {
     /**
      * Append messages, in order.
      *
-     * @param knowsFeatures false in entries of older logs, whose messages with times to live and batches were refused
-     * @param tooMany for how many of the last ones the stream's account has no room
-     * @param chains for each message the number of its chain, {@link #UNCHAINED} or {@link #BROKEN}: behind a message that is
-     *     refused, none of its chain is stored. Empty where the frame has no chain
+     * @param knowsFeatures false in older log entries, for which messages with TTL or batch headers were refused
+     * @param tooMany the number of trailing messages that exceed the account's storage limit
+     * @param chains each message's chain number, {@link #UNCHAINED} or {@link #BROKEN}. Once a message is refused, no
+     *     later message of its chain is stored. Empty if the frame has no chain
      */
     record Append(MessageBlock block, boolean knowsFeatures, int tooMany, List<Integer> chains)
             implements FrameOperation {
         public static final int UNCHAINED = 0;
-        /** A chain of which an earlier frame had a message that was refused. */
+        /** Marks a message whose chain had a refusal in an earlier frame. */
         public static final int BROKEN = -1;
 
         public Append {
@@ -32,21 +32,21 @@ public sealed interface FrameOperation {
             this(block, true, 0);
         }
 
-        /** The same where the account has room for the first messages only. */
+        /** A copy in which only the first {@code count} messages fit within the account's storage limit. */
         public Append upTo(int count) {
             return new Append(block, knowsFeatures, block.count() - count, chains);
         }
     }
 
     /**
-     * Remove messages. Both numbers are unsigned.
+     * Purge messages. Both numbers are unsigned.
      *
      * @param filter empty means all subjects
      * @param beforeSequence exclusive; 0 means no bound
-     * @param keep how many of the newest below the bound stay; 0 means none
-     * @param inSteps one entry removes a part and answers with what is left, which the asker submits next; otherwise the
-     *     stream itself goes on with it
-     * @param fromSubject with it the work goes on: those before it are done
+     * @param keep the number of newest messages below the bound to keep; 0 means none
+     * @param inSteps if true, each entry removes one part and replies with the remainder, which the requester submits
+     *     next; otherwise the stream continues the purge itself
+     * @param fromSubject the subject to resume at; earlier subjects are done
      */
     record Purge(String filter, long beforeSequence, long keep, boolean inSteps, String fromSubject)
             implements FrameOperation {
@@ -54,18 +54,18 @@ public sealed interface FrameOperation {
             this(filter, beforeSequence, keep, false, "");
         }
 
-        /** For one who submits what is left until there is nothing. */
+        /** A purge whose requester submits each remainder until none is left. */
         public static Purge inSteps(String filter, long beforeSequence, long keep) {
             return new Purge(filter, beforeSequence, keep, true, "");
         }
     }
 
     /**
-     * Let a consumer begin anew.
+     * Reset a consumer.
      *
-     * @param sequence of the first message that it is to get; 0: the first one that isn't settled
-     * @param freesSkipped an interest stream lets go of what nobody needs any more because of that. False in entries of
-     *     older logs, where it did so with the next change of its consumers
+     * @param sequence the first sequence to deliver; 0 for the first unsettled message
+     * @param freesSkipped whether an interest stream removes the messages that the reset makes unneeded. False in older
+     *     log entries, for which the next consumer change removed them
      */
     record ResetConsumer(String consumerId, long sequence, boolean freesSkipped) implements FrameOperation {
         public ResetConsumer(String consumerId, long sequence) {
@@ -76,10 +76,10 @@ public sealed interface FrameOperation {
     /** Remove one message. */
     record Delete(long sequence, Erase erase) implements FrameOperation {}
 
-    /** Nothing: holds the place of a frame that was refused or given up, and says what its publishers are told. */
+    /** A placeholder for a frame that was refused or abandoned. Carries the error for the frame's publishers. */
     record Nothing(Rejected reason) implements FrameOperation {}
 
-    /** What happens to a deleted message's bytes. */
+    /** Whether a deleted message's bytes are overwritten. */
     enum Erase {
         OVERWRITE,
         UNLINK

@@ -10,7 +10,9 @@ import io.tidemark.stream.model.StoredNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What consumers have delivered and what was acked, as protobuf: neighbours that go on evenly share one record. */
+/**
+ * Converts consumer deliveries and settlements to and from protobuf. A run of consecutive sequences shares one record.
+ */
 final class ProgressMapping {
     private static final List<Settlement.Kind> SETTLEMENT_NUMBERS = List.of(
             Settlement.Kind.ACK,
@@ -24,7 +26,7 @@ final class ProgressMapping {
     private ProgressMapping() {}
 
     static ProgressRecord write(StreamCommand.RecordProgress command) {
-        ProgressRecord.Builder record = ProgressRecord.newBuilder().setJudgedAlone(command.judgedAlone());
+        ProgressRecord.Builder record = ProgressRecord.newBuilder().setJudgedAlone(command.validatedIndependently());
         for (ConsumerProgress consumer : command.consumers()) {
             ConsumerProgressRecord.Builder of = record.addConsumersBuilder()
                     .setConsumerId(consumer.consumerId())
@@ -35,7 +37,7 @@ final class ProgressMapping {
         return record.build();
     }
 
-    /** Neighbours go into one record. */
+    /** Encodes each run of consecutive, otherwise equal settlements as one record. */
     private static void writeSettlements(List<Settlement> settlements, ConsumerProgressRecord.Builder into) {
         for (int from = 0; from < settlements.size(); ) {
             Settlement first = settlements.get(from);

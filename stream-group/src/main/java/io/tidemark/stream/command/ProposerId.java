@@ -1,11 +1,11 @@
 package io.tidemark.stream.command;
 
 /**
- * Who numbers frames: one event loop of one gateway, for one stream.
+ * Identifies a sender of numbered frames: one event loop of one gateway, for one stream.
  *
- * @param gateway the gateway's incarnation, drawn at start
+ * @param gateway the gateway's incarnation, chosen randomly at startup
  * @param loop the event loop's number
- * @param counter which proposer of that loop: another one is opened where the last was abandoned
+ * @param counter distinguishes the loop's proposers; a new one is opened when the previous one is abandoned
  */
 public record ProposerId(long gateway, int loop, long counter) implements Comparable<ProposerId> {
     @Override

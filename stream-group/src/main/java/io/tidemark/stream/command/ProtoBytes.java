@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Between {@link Bytes} and protobuf without copying: both sides never change what they share. */
+/** Converts between {@link Bytes} and protobuf without copying. Neither side may modify the shared arrays. */
 final class ProtoBytes {
     private ProtoBytes() {}
 

@@ -1,8 +1,8 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.proto.AppendedRecord;
 import io.tidemark.stream.command.proto.CommittedRecord;
 import io.tidemark.stream.command.proto.ConsumerOutcomeRecord;
@@ -16,7 +16,7 @@ import io.tidemark.stream.command.proto.UnknownProposerRecord;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 
-/** What the log's commands are answered, as protobuf. */
+/** Converts command replies to and from protobuf. */
 final class ReplyMapping {
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
@@ -118,17 +118,17 @@ final class ReplyMapping {
         AppendedRecord.Builder record = AppendedRecord.newBuilder()
                 .setFirstSequence(appended.firstSequence())
                 .setAccepted(appended.accepted());
-        for (Exceptional exceptional : appended.exceptions()) {
+        for (MessageOutcome exceptional : appended.exceptions()) {
             ExceptionalRecord.Builder of = record.addExceptionsBuilder().setIndex(exceptional.index());
-            if (exceptional instanceof Exceptional.Duplicate duplicate) {
+            if (exceptional instanceof MessageOutcome.Duplicate duplicate) {
                 of.setDuplicate(duplicate.sequence());
-            } else if (exceptional instanceof Exceptional.NotStored notStored) {
+            } else if (exceptional instanceof MessageOutcome.NotStored notStored) {
                 of.setNotStored(write(notStored.reason()));
-            } else if (exceptional instanceof Exceptional.Counted counted) {
+            } else if (exceptional instanceof MessageOutcome.Counted counted) {
                 of.setCounted(counted.value());
-            } else if (exceptional instanceof Exceptional.Staged) {
+            } else if (exceptional instanceof MessageOutcome.Staged) {
                 of.setStaged(EMPTY);
-            } else if (exceptional instanceof Exceptional.Committed committed) {
+            } else if (exceptional instanceof MessageOutcome.Committed committed) {
                 of.setCommitted(CommittedRecord.newBuilder()
                         .setBatchId(committed.batchId())
                         .setCount(committed.count())
@@ -140,15 +140,15 @@ final class ReplyMapping {
         return record.build();
     }
 
-    private static Exceptional read(ExceptionalRecord record) {
+    private static MessageOutcome read(ExceptionalRecord record) {
         return switch (record.getReasonCase()) {
-            case DUPLICATE -> new Exceptional.Duplicate(record.getIndex(), record.getDuplicate());
-            case NOT_STORED -> new Exceptional.NotStored(record.getIndex(), read(record.getNotStored()));
-            case NOT_MINE -> new Exceptional.NotMine(record.getIndex());
-            case COUNTED -> new Exceptional.Counted(record.getIndex(), record.getCounted());
-            case STAGED -> new Exceptional.Staged(record.getIndex());
+            case DUPLICATE -> new MessageOutcome.Duplicate(record.getIndex(), record.getDuplicate());
+            case NOT_STORED -> new MessageOutcome.NotStored(record.getIndex(), read(record.getNotStored()));
+            case NOT_MINE -> new MessageOutcome.NotMine(record.getIndex());
+            case COUNTED -> new MessageOutcome.Counted(record.getIndex(), record.getCounted());
+            case STAGED -> new MessageOutcome.Staged(record.getIndex());
             case COMMITTED ->
-                new Exceptional.Committed(
+                new MessageOutcome.Committed(
                         record.getIndex(),
                         record.getCommitted().getBatchId(),
                         record.getCommitted().getCount(),

@@ -19,7 +19,7 @@ import io.tidemark.stream.model.StoredNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What gateways ask a stream's leader, as protobuf. */
+/** Converts gateways' requests to a stream leader to and from protobuf. */
 final class RequestMapping {
     private static final List<Ack.AckKind> ACK_NUMBERS = List.of(
             Ack.AckKind.ACK,
@@ -62,10 +62,11 @@ final class RequestMapping {
         } else if (request instanceof StreamRequest.Unpin unpin) {
             record.setUnpin(
                     UnpinRecord.newBuilder().setConsumer(unpin.consumer()).setGroup(unpin.group()));
-        } else if (request instanceof StreamRequest.Borrow borrow) {
-            record.setBorrow(
-                    BorrowRecord.newBuilder().setConsumer(borrow.consumer()).setNode(borrow.node()));
-        } else if (request instanceof StreamRequest.GiveBack back) {
+        } else if (request instanceof StreamRequest.AcquireLease acquireLease) {
+            record.setBorrow(BorrowRecord.newBuilder()
+                    .setConsumer(acquireLease.consumer())
+                    .setNode(acquireLease.node()));
+        } else if (request instanceof StreamRequest.ReturnLease back) {
             record.setGiveBack(GiveBackRecord.newBuilder()
                     .setConsumer(back.consumer())
                     .setLoan(back.lease())
@@ -110,7 +111,7 @@ final class RequestMapping {
                         record.getUnpin().getConsumer(),
                         record.getUnpin().getGroup());
             case BORROW ->
-                new StreamRequest.Borrow(
+                new StreamRequest.AcquireLease(
                         stream,
                         record.getBorrow().getConsumer(),
                         record.getBorrow().getNode());
@@ -127,11 +128,11 @@ final class RequestMapping {
     }
 
     private static StreamRequest read(int stream, GiveBackRecord record) {
-        return new StreamRequest.GiveBack(
+        return new StreamRequest.ReturnLease(
                 stream, record.getConsumer(), record.getLoan(), record.getDelivered(), record.getLast());
     }
 
-    /** Neighbours go into one record. */
+    /** Encodes each run of consecutive, otherwise equal acks as one record. */
     private static void writeAcks(List<Ack> acks, AcksRecord.Builder into) {
         for (int from = 0; from < acks.size(); ) {
             Ack first = acks.get(from);
@@ -229,7 +230,7 @@ final class RequestMapping {
                 record.getNoWait(),
                 record.getMaxBytes(),
                 record.getIdleHeartbeatNanos(),
-                new StreamRequest.Claim(
+                new StreamRequest.PriorityFields(
                         record.getGroup(),
                         record.getPriority(),
                         record.getMinPending(),

@@ -32,7 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream's leader answers to gateways, as protobuf. */
+/** Converts a stream leader's responses to and from protobuf. */
 final class ResponseMapping {
     private ResponseMapping() {}
 

@@ -7,49 +7,49 @@ import io.tidemark.stream.command.proto.RequestRecord;
 import io.tidemark.stream.command.proto.ResponseRecord;
 
 /**
- * The bytes of stream commands, replies, requests and responses: {@code stream.proto}. The same value is always the same
- * bytes. What is decoded shares the input's array; decoding throws {@link IllegalArgumentException} where the input is
- * damaged or names something unknown.
+ * Encodes stream commands, replies, requests and responses, using {@code stream.proto}. Equal values always produce the
+ * same bytes. Decoded values share the input's array. Decoding throws {@link IllegalArgumentException} if the input is
+ * corrupt or contains an unknown value.
  */
 public final class StreamCodec {
     private StreamCodec() {}
 
-    /** As {@link StreamEntry#encode()}. */
+    /** Implements {@link StreamEntry#encode()}. */
     static Bytes encode(StreamEntry entry) {
         return ProtoBytes.encode(EntryMapping.write(entry));
     }
 
-    /** A log entry's command. */
+    /** Decodes a log entry's command. */
     public static StreamEntry decodeEntry(Bytes bytes) {
         return EntryMapping.read(ProtoBytes.parse(EntryRecord.parser(), bytes));
     }
 
-    /** As {@link StreamRequest#encode()}. */
+    /** Implements {@link StreamRequest#encode()}. */
     static Bytes encode(StreamRequest request) {
         return ProtoBytes.encode(RequestMapping.write(request));
     }
 
-    /** What a gateway asks. */
+    /** Decodes a gateway's request. */
     public static StreamRequest decodeRequest(Bytes bytes) {
         return RequestMapping.read(ProtoBytes.parse(RequestRecord.parser(), bytes));
     }
 
-    /** The answer to a request. */
+    /** Encodes the response to a request. */
     public static Bytes encode(StreamResponse response) {
         return ProtoBytes.encode(ResponseMapping.write(response));
     }
 
-    /** The answer to a request. */
+    /** Decodes the response to a request. */
     public static StreamResponse decodeResponse(Bytes bytes) {
         return ResponseMapping.read(ProtoBytes.parse(ResponseRecord.parser(), bytes));
     }
 
-    /** A command's reply, as it is kept for repetitions. */
+    /** Encodes a command's reply, which is stored to answer retries. */
     public static Bytes encode(StreamReply reply) {
         return ProtoBytes.encode(ReplyMapping.write(reply));
     }
 
-    /** A command's reply, as it is kept for repetitions. */
+    /** Decodes a reply that was stored to answer retries. */
     public static StreamReply decodeReply(Bytes bytes) {
         return ReplyMapping.read(ProtoBytes.parse(ReplyRecord.parser(), bytes));
     }

@@ -7,14 +7,14 @@ import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
 /**
- * A change to one stream, as it stands in the Raft log.
+ * A change to one stream, as stored in the Raft log.
  *
- * <p>A command carries whatever varies (time, ids, inboxes): apply asks nobody.
+ * <p>A command carries all non-deterministic inputs (time, IDs, inboxes), so apply needs no outside information.
  */
 public sealed interface StreamCommand {
     Kind kind();
 
-    /** Each has its own field in the log's entry: see {@code EntryRecord} in the proto file. */
+    /** Each kind has its own field in the log entry, see {@code EntryRecord} in the proto file. */
     enum Kind {
         FRAME,
         RECORD_PROGRESS,
@@ -34,11 +34,11 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * The next numbered operation of a proposer. Number 1 opens it.
+     * A proposer's next numbered operation. Frame 1 opens the proposer.
      *
-     * @param number counts from 1, never skips
-     * @param window how many frames may be unanswered; so many outcomes are kept
-     * @param openUntilNanos log time up to which apply may open this proposer, and after which it may be closed
+     * @param number consecutive, starting at 1
+     * @param window the maximum number of frames in flight; this many outcomes are stored
+     * @param openUntilNanos the log time until which apply may open this proposer, and after which apply may close it
      */
     record Frame(ProposerId proposer, long number, int window, long openUntilNanos, FrameOperation operation)
             implements StreamCommand {
@@ -47,19 +47,20 @@ public sealed interface StreamCommand {
             return Kind.FRAME;
         }
 
-        /** The same number for another operation. */
+        /** A copy with the same number and another operation. */
         public Frame with(FrameOperation other) {
             return new Frame(proposer, number, window, openUntilNanos, other);
         }
     }
 
     /**
-     * What a consumer's leader is about to deliver and what its clients have acked, in this order: acks first. Judged in
-     * apply against what the log holds before it.
+     * Records clients' acks, then the deliveries that the leader is about to send. Apply validates both against the
+     * state left by earlier entries.
      *
-     * @param judgedAlone a refused delivery costs only itself. False in entries of older logs, where it refused all behind it
+     * @param validatedIndependently whether each delivery is validated independently. False in older log entries, in which a
+     *     refused delivery also refused all later ones
      */
-    record RecordProgress(List<ConsumerProgress> consumers, boolean judgedAlone) implements StreamCommand {
+    record RecordProgress(List<ConsumerProgress> consumers, boolean validatedIndependently) implements StreamCommand {
         public RecordProgress {
             consumers = List.copyOf(consumers);
         }
@@ -74,7 +75,7 @@ public sealed interface StreamCommand {
         }
     }
 
-    /** Use this config from here on; refused where {@code metaRevision} is older than the highest seen. */
+    /** Set the stream's config. Refused if {@code metaRevision} is older than the highest seen. */
     record Configure(String streamId, StreamConfig config, long createdAtNanos, long metaRevision)
             implements StreamCommand {
         @Override
@@ -83,7 +84,7 @@ public sealed interface StreamCommand {
         }
     }
 
-    /** Create or update a consumer. The first apply of an id fixes the start sequence. */
+    /** Create or update a consumer. Creation fixes the start sequence. */
     record PutConsumer(String consumerId, ConsumerConfig config, long createdAtNanos, long metaRevision)
             implements StreamCommand {
         @Override
@@ -92,7 +93,7 @@ public sealed interface StreamCommand {
         }
     }
 
-    /** Remove a consumer and what is known of its acks. Nothing happens where the id isn't there. */
+    /** Remove a consumer and its ack state. Does nothing if the ID is unknown. */
     record RemoveConsumer(String consumerId, long metaRevision) implements StreamCommand {
         @Override
         public Kind kind() {
@@ -100,7 +101,9 @@ public sealed interface StreamCommand {
         }
     }
 
-    /** Remove the messages that were stored at or before {@code cutoffNanos} (epoch), as the leader's timer found. */
+    /**
+     * Remove the messages stored at or before {@code cutoffNanos} (since the epoch). Proposed by the leader's timer.
+     */
     record RemoveExpired(long cutoffNanos) implements StreamCommand {
         @Override
         public Kind kind() {
@@ -109,22 +112,22 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * Do up to {@code limit} messages' worth of what is due by the log's time, free the space of as many that are gone
-     * already, and close proposers whose time is over.
+     * Run one maintenance step: process up to {@code limit} messages that are due by log time, reclaim the space of as
+     * many removed messages, and close expired proposers.
      *
-     * @param zones the time zones that due schedules wait for; the entry carries their offsets
+     * @param zones the time zones that due schedules are waiting for; the entry carries their offsets
      */
-    record Free(int limit, List<String> zones, long roomBytes) implements StreamCommand {
-        public Free {
+    record Maintain(int limit, List<String> zones, long roomBytes) implements StreamCommand {
+        public Maintain {
             zones = List.copyOf(zones);
         }
 
-        /** With any room for what schedules publish. */
-        public Free(int limit, List<String> zones) {
+        /** Without a size limit on the messages that schedules publish. */
+        public Maintain(int limit, List<String> zones) {
             this(limit, zones, Long.MAX_VALUE);
         }
 
-        public Free(int limit) {
+        public Maintain(int limit) {
             this(limit, List.of());
         }
 
@@ -135,25 +138,26 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * A <em>placed append</em>: store messages that another stream or a backup held, under the sequences and with the times
-     * that they had there. Nothing is judged and nobody else is asked; the stream's limits hold, and so do the messages'
-     * own times to live. A message whose place the stream has passed already is left out, so the same command, or one that
-     * overlaps with it, may come again.
+     * Store messages from another stream or a backup with their original sequences and timestamps. Publish validation
+     * is skipped and no other component is consulted, but the stream's limits and per-message TTLs apply. Messages at
+     * or below the stream's last sequence are skipped, so repeated or overlapping commands are safe.
      *
-     * @param messages with their times: see {@link MessageBlock.Builder#at}; without them the log's time counts
-     * @param places a sequence for each message, ascending; what lies between them was removed
-     * @param lastSequence the stream goes on behind this one, even where no message is placed there; 0: behind the last
-     * @param heedsLimits a full stream takes only what it has room for, and refuses the rest. False for backups, and in
-     *     entries of older logs
+     * @param messages with their timestamps, see {@link MessageBlock.Builder#at}; without timestamps, the log time is
+     *     used
+     * @param places one sequence per message, ascending; gaps are deleted messages
+     * @param lastSequence the stream continues after this sequence, even if no message is placed there; 0 to continue
+     *     after the last message
+     * @param heedsLimits whether a full stream stores only the messages that fit and refuses the rest. False for
+     *     backups and in older log entries
      */
-    record Place(MessageBlock messages, List<SequenceRange> places, long lastSequence, boolean heedsLimits)
+    record AppendAtSequences(MessageBlock messages, List<SequenceRange> places, long lastSequence, boolean heedsLimits)
             implements StreamCommand {
-        public Place {
+        public AppendAtSequences {
             places = List.copyOf(places);
         }
 
-        /** Whatever the limits say. */
-        public Place(MessageBlock messages, List<SequenceRange> places, long lastSequence) {
+        /** Stores the messages even if the stream is full. */
+        public AppendAtSequences(MessageBlock messages, List<SequenceRange> places, long lastSequence) {
             this(messages, places, lastSequence, false);
         }
 
@@ -163,7 +167,9 @@ public sealed interface StreamCommand {
         }
     }
 
-    /** The consumer had nobody for its inactivity threshold; the mark is cleared by any later {@code PutConsumer}. */
+    /**
+     * Mark a consumer that had no client for its inactivity threshold. Any later {@code PutConsumer} clears the mark.
+     */
     record MarkInactive(String consumerId) implements StreamCommand {
         @Override
         public Kind kind() {
@@ -172,11 +178,11 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * Let a consumer go on from another sequence of the stream, with nothing pending. Propose it only while none of its
-     * deliveries is on the way to the log: those were chosen by its old position.
+     * Restart a consumer at another stream sequence, with nothing pending. Propose this only while none of the
+     * consumer's deliveries is in flight to the log, because those were chosen from the old position.
      *
-     * @param nextSequence 0: the one behind its ack floor
-     * @param consumerSequence the last one that counts as given; 0 to count anew
+     * @param nextSequence 0 for the sequence after the ack floor
+     * @param consumerSequence the last consumer sequence that counts as used; 0 to restart the numbering
      */
     record ResetConsumer(String consumerId, long nextSequence, long consumerSequence) implements StreamCommand {
         @Override
@@ -186,21 +192,21 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * Store what was read from another stream. It comes once: nothing happens where the stream has gone on from another
-     * place there meanwhile.
+     * Store messages read from a source. Applied exactly once: does nothing unless the stored source position equals
+     * {@code previous}.
      *
-     * @param source which of the stream's sources, see {@link io.tidemark.stream.model.config.StreamSource#key}
-     * @param previous up to where that source was read before, as this stream's log says; 0: nothing was
-     * @param lastSequence up to where it is read with these messages
-     * @param origin tells the stream that was read from others that had its name before; empty in older logs
-     * @param heedsLimits a full stream takes only what it has room for, and refuses the rest: the source is read up to there.
-     *     False in entries of older logs
+     * @param source the source's key, see {@link io.tidemark.stream.model.config.StreamSource#key}
+     * @param previous the source position recorded in this stream's log before this command; 0 if nothing was read
+     * @param lastSequence the source position after these messages
+     * @param origin distinguishes the source stream from earlier streams of the same name; empty in older logs
+     * @param heedsLimits whether a full stream stores only the messages that fit, refuses the rest, and advances the
+     *     source position only that far. False in older log entries
      */
-    record Take(
+    record AppendSourced(
             String source, long previous, MessageBlock messages, long lastSequence, String origin, boolean heedsLimits)
             implements StreamCommand {
-        /** Whatever the limits say. */
-        public Take(String source, long previous, MessageBlock messages, long lastSequence, String origin) {
+        /** Stores the messages even if the stream is full. */
+        public AppendSourced(String source, long previous, MessageBlock messages, long lastSequence, String origin) {
             this(source, previous, messages, lastSequence, origin, false);
         }
 
@@ -211,14 +217,15 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * Store what the consumers of another stream have given up. Each message comes once: those with numbers up to the last
-     * one that this stream has got from the sender are passed over.
+     * Store dead letters from another stream's consumers. Each is stored once: numbers up to the last one received from
+     * the sender are skipped.
      *
-     * @param sender the other stream's id
-     * @param numbers which the sender has given the messages, ascending
+     * @param sender the other stream's ID
+     * @param numbers the numbers that the sender assigned to the messages, ascending
      */
-    record Receive(String sender, List<SequenceRange> numbers, MessageBlock messages) implements StreamCommand {
-        public Receive {
+    record ReceiveDeadLetters(String sender, List<SequenceRange> numbers, MessageBlock messages)
+            implements StreamCommand {
+        public ReceiveDeadLetters {
             numbers = List.copyOf(numbers);
         }
 
@@ -229,11 +236,12 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * The stream of this name has stored the dead letters that were for it, up to a number: they go.
+     * Remove the queued dead letters up to a number, which the target stream has stored.
      *
-     * @param isRefused it has refused the one of that number, which waits again, behind the others
+     * @param isRefused if true, the target refused the dead letter with that number, which moves to the end of the
+     *     queue instead
      */
-    record HandedOn(String target, long lastNumber, boolean isRefused) implements StreamCommand {
+    record DeadLettersForwarded(String target, long lastNumber, boolean isRefused) implements StreamCommand {
         @Override
         public Kind kind() {
             return Kind.HANDED_ON;
@@ -241,8 +249,8 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * The stream goes on in a group of its own, with what this one holds here: nothing changes it from here on, and who asks
-     * for it has to look there.
+     * Move the stream to a dedicated group, which starts from the stream's state at this entry. The state in this group
+     * is frozen, and later requests must go to the new group.
      */
     record Leave() implements StreamCommand {
         @Override
@@ -252,9 +260,10 @@ public sealed interface StreamCommand {
     }
 
     /**
-     * The stream isn't in this group any more: forget all of it.
+     * Delete all of the stream's state from this group.
      *
-     * @param metaRevision of the image that says so: who has an older one can't bring the stream back
+     * @param metaRevision the revision of the meta image that removed the stream; a command with an older revision
+     *     cannot recreate the stream
      */
     record Drop(long metaRevision) implements StreamCommand {
         @Override

@@ -3,15 +3,18 @@ package io.tidemark.stream.command;
 import io.tidemark.stream.model.message.MessageBlock;
 import java.util.List;
 
-/** What a stream's leader should know or do because of an applied command. Names the stream by its short number. */
+/**
+ * A notification from apply to the stream's leader about a change or about work to do. Identifies the stream by its
+ * number.
+ */
 public sealed interface StreamEffect {
     int stream();
 
     /**
      * Messages were stored under consecutive sequences.
      *
-     * @param previous for a stream that republishes: the last sequence before on each message's subject, 0 where there was
-     *     none; else empty
+     * @param previous if the stream republishes, the previous sequence on each message's subject, or 0 for none;
+     *     otherwise empty
      */
     record MessagesArrived(int stream, long firstSequence, long timeNanos, MessageBlock block, List<Long> previous)
             implements StreamEffect {
@@ -24,7 +27,7 @@ public sealed interface StreamEffect {
         }
     }
 
-    /** Messages went: by limits, age, purge, delete, roll-up or acks. */
+    /** Messages were removed by limits, age, a purge, a delete, a rollup or acks. */
     record MessagesRemoved(int stream, Cause cause, List<SequenceRange> ranges) implements StreamEffect {
         public MessagesRemoved {
             ranges = List.copyOf(ranges);
@@ -42,13 +45,13 @@ public sealed interface StreamEffect {
 
     record ConsumerRemoved(int stream, String consumerId) implements StreamEffect {}
 
-    /** A consumer begins anew: nothing that was delivered before counts. */
+    /** A consumer was reset. All earlier deliveries are void. */
     record ConsumerReset(int stream, String consumerId) implements StreamEffect {}
 
     /** A consumer was marked as inactive: ask the meta group to remove it. */
     record ConsumerInactive(int stream, String consumerId) implements StreamEffect {}
 
-    /** Pending messages that the stream lost otherwise than by a purge or a roll-up: a terminated advisory each. */
+    /** Pending messages were removed other than by a purge or rollup. Each gets a terminated advisory. */
     record PendingRemoved(int stream, String consumerId, List<RemovedDelivery> deliveries) implements StreamEffect {
         public PendingRemoved {
             deliveries = List.copyOf(deliveries);
@@ -56,19 +59,19 @@ public sealed interface StreamEffect {
     }
 
     /**
-     * Something that a consumer gave up waits to be brought to the stream of this name.
+     * A dead letter is queued for the named stream.
      *
-     * @param lost how many older ones have gone for it, because too many wait
+     * @param lost the number of older dead letters dropped because the queue is full
      */
     record DeadLetterWaits(int stream, String target, int lost) implements StreamEffect {}
 
-    /** There is something left to free. */
-    record FreeNeeded(int stream) implements StreamEffect {}
+    /** Maintenance work remains, so the leader must propose a {@code Free}. */
+    record MaintenanceNeeded(int stream) implements StreamEffect {}
 
-    /** An atomic batch was given up: {@code timeout}, {@code large}, {@code incomplete} or {@code unsupported}. */
+    /** An atomic batch was abandoned: {@code timeout}, {@code large}, {@code incomplete} or {@code unsupported}. */
     record BatchAbandoned(int stream, String batchId, String reason) implements StreamEffect {}
 
-    /** Something became due at a time, by the log's clock: a {@code Free} is wanted then. */
+    /** Work is due at the given log time, so the leader must propose a {@code Free} then. */
     record DueAt(int stream, long atNanos) implements StreamEffect {}
 
     /** A schedule is due, and waits for a {@code Free} that names its time zone. */
@@ -77,10 +80,10 @@ public sealed interface StreamEffect {
     /** Inclusive on both ends. */
     record SequenceRange(long first, long last) {}
 
-    /** A delivery whose message went. */
+    /** A pending delivery whose message was removed. */
     record RemovedDelivery(long streamSequence, long consumerSequence, int count) {}
 
-    /** Why messages went. */
+    /** The reason why messages were removed. */
     enum Cause {
         LIMITS,
         AGE,

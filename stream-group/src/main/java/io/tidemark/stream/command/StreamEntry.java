@@ -7,10 +7,10 @@ import io.tidemark.stream.model.ZoneOffsets;
 import java.util.List;
 
 /**
- * A stream command addressed by the stream's short number: what a stream group's log holds.
+ * An entry in a stream group's log: a command and the number of the stream that it applies to.
  *
- * @param stream the number that the meta group counted for the stream
- * @param zones the time zones that the command's schedules name, as the leader knows them
+ * @param stream the number that the meta group assigned to the stream
+ * @param zones the leader's offsets for the time zones that the command's schedules use
  */
 public record StreamEntry(int stream, StreamCommand command, ApplyVersion rules, List<ZoneOffsets> zones)
         implements Command {
@@ -22,7 +22,10 @@ public record StreamEntry(int stream, StreamCommand command, ApplyVersion rules,
         this(stream, command, rules, List.of());
     }
 
-    /** With rules that each linked node can read; the group that it is proposed to puts in those of the cluster's level. */
+    /**
+     * Uses an apply version that every connected node can read. On proposal, the group replaces that with the version
+     * for the cluster's feature level.
+     */
     public StreamEntry(int stream, StreamCommand command) {
         this(stream, command, ApplyVersion.at(FeatureLevels.BUILD.oldest()));
     }

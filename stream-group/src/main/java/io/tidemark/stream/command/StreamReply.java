@@ -4,31 +4,31 @@ import io.tidemark.stream.model.Rejected;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a command answers. */
+/** The result of applying a command. */
 public sealed interface StreamReply {
-    /** Done; nothing more to say. */
+    /** Success, with no further result. */
     record Done() implements StreamReply {}
 
-    /** An expected no. */
+    /** An expected rejection. */
     record Refused(Rejected reason) implements StreamReply {}
 
-    /** The frame was applied, now or before. */
+    /** The frame was applied, now or in an earlier attempt. */
     record FrameApplied(long number, FrameOutcome outcome) implements StreamReply {}
 
-    /** The frame isn't the next one: go back to {@code expectedNumber}. */
+    /** The frame is out of order. The proposer must resend from {@code expectedNumber}. */
     record FrameGap(long expectedNumber) implements StreamReply {}
 
     /**
-     * The proposer isn't open (any more): what it sent before has an unknown outcome.
+     * The proposer is not open, so the outcome of its earlier frames is unknown.
      *
-     * @param logTimeNanos the log's time: the next one must be allowed to open until later than that
+     * @param logTimeNanos the log time; the next proposer's {@code openUntilNanos} must be later than this
      */
     record UnknownProposer(long logTimeNanos) implements StreamReply {}
 
     /** This stream isn't in this group. */
     record UnknownStream() implements StreamReply {}
 
-    /** This stream has left the group: another one has it. */
+    /** The stream has moved to another group. */
     record Left() implements StreamReply {}
 
     /** One answer per consumer named, in the same order. */
@@ -38,22 +38,22 @@ public sealed interface StreamReply {
         }
     }
 
-    /** What became of a frame. Kept for repetitions. */
+    /** The outcome of a frame. Stored to answer retries. */
     sealed interface FrameOutcome {
         /**
-         * The messages got consecutive sequences from {@code firstSequence} on, in order, but for the exceptions: behind a
-         * {@link Exceptional.Committed} batch they go on after its last.
+         * The messages received consecutive sequences starting at {@code firstSequence}, apart from the exceptions.
+         * After a {@link MessageOutcome.Committed} batch, the sequences continue from the batch's last one.
          *
-         * @param firstSequence of the first accepted message; 0 where none was
+         * @param firstSequence the sequence of the first accepted message; 0 if none was accepted
          * @param exceptions sorted by index
          */
-        record Appended(long firstSequence, int accepted, List<Exceptional> exceptions) implements FrameOutcome {
+        record Appended(long firstSequence, int accepted, List<MessageOutcome> exceptions) implements FrameOutcome {
             public Appended {
                 exceptions = List.copyOf(exceptions);
             }
         }
 
-        /** @param rest what is still to be removed: submit it next; null where that was all */
+        /** @param rest the remainder of the purge, to be submitted next; null if the purge is complete */
         record Purged(long count, FrameOperation.@Nullable Purge rest) implements FrameOutcome {
             public Purged(long count) {
                 this(count, null);
@@ -62,46 +62,46 @@ public sealed interface StreamReply {
 
         record Deleted() implements FrameOutcome {}
 
-        /** The consumer begins anew at this sequence. */
+        /** The consumer restarts at this sequence. */
         record ConsumerReset(long sequence) implements FrameOutcome {}
 
         /** The whole operation was refused. */
         record Declined(Rejected reason) implements FrameOutcome {}
     }
 
-    /** A message of a frame that was treated otherwise than the rest; {@code index} is 0-based within the frame. */
-    sealed interface Exceptional {
+    /** The outcome of a message that was not simply appended. {@code index} is 0-based within the frame. */
+    sealed interface MessageOutcome {
         int index();
 
-        /** Whether the stream is left without the message. */
+        /** Whether the stream refused the message. */
         default boolean isRefusal() {
             return this instanceof NotStored || this instanceof NotMine;
         }
 
-        /** Stored before under the same id. */
-        record Duplicate(int index, long sequence) implements Exceptional {}
+        /** A message with the same ID was already stored. */
+        record Duplicate(int index, long sequence) implements MessageOutcome {}
 
-        /** A counter's increment: stored under the next sequence, like others; {@code value} is the new sum. */
-        record Counted(int index, String value) implements Exceptional {}
+        /** A counter increment, stored under the next sequence like any message. {@code value} is the new total. */
+        record Counted(int index, String value) implements MessageOutcome {}
 
-        /** Kept until its batch is complete. */
-        record Staged(int index) implements Exceptional {}
+        /** Staged until the message's atomic batch is committed. */
+        record Staged(int index) implements MessageOutcome {}
 
         /** Completed a batch: {@code count} messages were stored, the last one under {@code lastSequence}. */
-        record Committed(int index, String batchId, int count, long lastSequence) implements Exceptional {}
+        record Committed(int index, String batchId, int count, long lastSequence) implements MessageOutcome {}
 
-        record NotStored(int index, Rejected reason) implements Exceptional {}
+        record NotStored(int index, Rejected reason) implements MessageOutcome {}
 
-        /** The subject isn't the stream's (any more): the gateway routes it again. */
-        record NotMine(int index) implements Exceptional {}
+        /** The subject does not belong to the stream, so the gateway routes the message again. */
+        record NotMine(int index) implements MessageOutcome {}
     }
 
     /**
-     * What became of a consumer's progress.
+     * The outcome of one consumer's progress.
      *
-     * @param known false where the consumer isn't there (any more): nothing was recorded
-     * @param recorded which deliveries were recorded and may leave, in order of the command's list. One whose message went
-     *     before it in the log counts as recorded, and nothing of it is pending
+     * @param known false if the consumer does not exist, in which case nothing was recorded
+     * @param recorded for each delivery in the command, whether it was recorded and may be sent. A delivery whose
+     *     message an earlier entry removed counts as recorded but is not pending
      */
     record ConsumerOutcome(boolean known, List<Boolean> recorded) {
         public ConsumerOutcome {

@@ -4,30 +4,32 @@ import io.tidemark.storage.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a gateway asks a stream's leader, here or on another node. */
+/** A request from a gateway to a stream's leader, on the same or another node. */
 public sealed interface StreamRequest {
-    /** The stream's short number. */
+    /** The stream's number. */
     int stream();
 
     /** Propose a frame. Answered by {@link StreamResponse.Replied}. */
     record Submit(int stream, StreamCommand.Frame frame) implements StreamRequest {}
 
     /**
-     * Propose a command that changes nothing when it comes again: whoever asks repeats it where the outcome isn't known.
-     * Answered by {@link StreamResponse.Replied}.
+     * Propose an idempotent command, which the caller may retry if the outcome is unknown. Answered by {@link
+     * StreamResponse.Replied}.
      */
     record Propose(int stream, StreamCommand command) implements StreamRequest {}
 
     /**
-     * Acks of one consumer, in order of arrival. Those that ask for an answer get it through the outbox; {@link
-     * StreamResponse.Accepted} follows.
+     * One consumer's acks, in order of arrival. Acks with a reply subject are confirmed through the outbox. Answered by
+     * {@link StreamResponse.Accepted}.
      */
     record Acks(int stream, String consumer, List<Ack> acks) implements StreamRequest {
         public Acks {
             acks = List.copyOf(acks);
         }
 
-        /** The plain acks whose clients wait, and would send them again themselves; null where there are none. */
+        /**
+         * The plain acks that await a confirmation and that their clients would retry anyway; null if there are none.
+         */
         public @Nullable Acks repeatable() {
             List<Ack> harmless = acks.stream()
                     .filter(ack -> ack.kind() == Ack.AckKind.ACK && !ack.reply().isEmpty())
@@ -37,39 +39,39 @@ public sealed interface StreamRequest {
     }
 
     /**
-     * A pull request. Answered by {@link StreamResponse.Accepted} or {@link StreamResponse.Leasable}; messages and statuses go to
-     * {@code reply}.
+     * A pull request. Answered by {@link StreamResponse.Accepted} or {@link StreamResponse.Leasable}; messages and
+     * statuses go to {@code reply}.
      */
     record Pull(int stream, String consumer, String reply, PullSpec spec) implements StreamRequest {}
 
     /**
-     * A node wants to serve a consumer from its own replica for a moment. Answered by {@link StreamResponse.Leased}, or by {@link
-     * StreamResponse.Accepted} where the leader keeps it.
+     * Request a short lease, so that a node can serve a consumer from its own replica. Answered by {@link
+     * StreamResponse.Leased}, or by {@link StreamResponse.Accepted} if the leader keeps the consumer.
      */
-    record Borrow(int stream, String consumer, String node) implements StreamRequest {}
+    record AcquireLease(int stream, String consumer, String node) implements StreamRequest {}
 
     /**
-     * The end of a loan.
+     * Return a consumer lease.
      *
-     * @param delivered how many messages the borrower has given out
-     * @param last the stream's sequence of the last of them; 0 where there is none
+     * @param delivered the number of messages that the lease holder delivered
+     * @param last the stream sequence of the last of them; 0 if none
      */
-    record GiveBack(int stream, String consumer, long lease, long delivered, long last) implements StreamRequest {}
+    record ReturnLease(int stream, String consumer, long lease, long delivered, long last) implements StreamRequest {}
 
     /**
-     * The client's answer to a flow control request of a push consumer.
+     * A client's reply to a push consumer's flow control request.
      *
-     * @param lastStream up to which message of the stream it has got all, where it says so; else 0
-     * @param lastConsumer which delivery that was
+     * @param lastStream the stream sequence up to which the client has received all messages; 0 if not reported
+     * @param lastConsumer the consumer sequence of that delivery
      */
     record FlowControl(int stream, String consumer, String replySubject, long lastStream, long lastConsumer)
             implements StreamRequest {}
 
     /**
-     * The stream's state, linearizable, after the stream has applied {@code atLeastRevision} of the meta group. Answered by
-     * {@link StreamResponse.StreamStatus}.
+     * Read the stream's state linearizably, once the stream has applied meta revision {@code atLeastRevision}. Answered
+     * by {@link StreamResponse.StreamStatus}.
      *
-     * @param subjectsFilter null: no subjects wanted
+     * @param subjectsFilter null if no per-subject counts are requested
      */
     record DescribeStream(
             int stream,
@@ -79,17 +81,19 @@ public sealed interface StreamRequest {
             int subjectsOffset)
             implements StreamRequest {}
 
-    /** Consumers' states; empty names mean all. Answered by {@link StreamResponse.ConsumerStatuses}. */
+    /**
+     * Read consumers' states; an empty {@code names} means all. Answered by {@link StreamResponse.ConsumerStatuses}.
+     */
     record DescribeConsumers(int stream, long atLeastRevision, List<String> names) implements StreamRequest {
         public DescribeConsumers {
             names = List.copyOf(names);
         }
     }
 
-    /** Read messages, linearizable. Answered by {@link StreamResponse.Messages}. */
+    /** Read messages linearizably. Answered by {@link StreamResponse.Messages}. */
     record ReadMessages(int stream, MessageSelector selector) implements StreamRequest {}
 
-    /** What a client said of a delivery. {@code reply} is where the confirmation goes, empty for none. */
+    /** A client's ack of a delivery. {@code reply} is the subject for the confirmation; empty for none. */
     record Ack(
             AckKind kind,
             long streamSequence,
@@ -107,7 +111,7 @@ public sealed interface StreamRequest {
             IN_PROGRESS,
             /** Ack, and pull again to {@code reply}. */
             NEXT,
-            /** A payload that means nothing: only answered. */
+            /** An unrecognised payload, which is only confirmed. */
             OTHER
         }
     }
@@ -115,11 +119,11 @@ public sealed interface StreamRequest {
     /**
      * A pull request's body.
      *
-     * @param batch 0 where the body had none: one message
+     * @param batch 0 if the body had none, which means one message
      * @param expiresNanos 0 means never
      * @param maxBytes 0 means unlimited
      * @param idleHeartbeatNanos 0 means none
-     * @param malformed the text for {@code 400 Bad Request - …}; empty where the body was fine
+     * @param malformed the text for {@code 400 Bad Request - …}; empty if the body was valid
      */
     record PullSpec(
             int batch,
@@ -127,33 +131,34 @@ public sealed interface StreamRequest {
             boolean noWait,
             int maxBytes,
             long idleHeartbeatNanos,
-            Claim claim,
+            PriorityFields claim,
             String malformed) {
-        /** The same for another number of messages. */
+        /** A copy with another batch size. */
         public PullSpec of(int messages) {
             return new PullSpec(messages, expiresNanos, noWait, maxBytes, idleHeartbeatNanos, claim, malformed);
         }
     }
 
     /**
-     * What decides between pulls of a consumer with a priority policy.
+     * The fields of a pull request that a consumer's priority policy evaluates.
      *
-     * @param group empty where none was named
+     * @param group empty if none was given
      * @param priority from 0, the highest, to 9
-     * @param minPending it is to be served only where so many messages are pending; 0: no such condition
-     * @param minAckPending the same of unacked ones
-     * @param pinId under which its client was pinned; empty where it wasn't
-     * @param isPlain the body was no JSON, and could name no group
+     * @param minPending serve the request only if at least this many messages are pending; 0 for no condition
+     * @param minAckPending likewise for unacked messages
+     * @param pinId the ID under which the client was pinned; empty if not pinned
+     * @param isPlain whether the body was not JSON and so could not name a group
      */
-    record Claim(String group, int priority, long minPending, long minAckPending, String pinId, boolean isPlain) {
-        public static final Claim NONE = new Claim("", 0, 0, 0, "", false);
-        public static final Claim PLAIN = new Claim("", 0, 0, 0, "", true);
+    record PriorityFields(
+            String group, int priority, long minPending, long minAckPending, String pinId, boolean isPlain) {
+        public static final PriorityFields NONE = new PriorityFields("", 0, 0, 0, "", false);
+        public static final PriorityFields PLAIN = new PriorityFields("", 0, 0, 0, "", true);
 
         public boolean hasMinimums() {
             return minPending != 0 || minAckPending != 0;
         }
 
-        /** Whether its conditions are met. */
+        /** Whether no minimum is set or at least one is met. */
         public boolean isMet(long pending, long ackPending) {
             return !hasMinimums()
                     || minPending != 0 && minPending <= pending
@@ -161,10 +166,10 @@ public sealed interface StreamRequest {
         }
     }
 
-    /** End the pin of a consumer's client, whoever that is. Answered by {@link StreamResponse.Accepted}. */
+    /** Unpin the client that a consumer is currently pinned to. Answered by {@link StreamResponse.Accepted}. */
     record Unpin(int stream, String consumer, String group) implements StreamRequest {}
 
-    /** Which messages to read: exactly one way is set by the {@code kind}. */
+    /** Selects the messages to read. {@code kind} determines which other fields are used. */
     record MessageSelector(
             Kind kind,
             long sequence,
@@ -178,24 +183,27 @@ public sealed interface StreamRequest {
             subjects = List.copyOf(subjects);
         }
 
-        /** The same on other subjects. */
+        /** A copy with other subjects. */
         public MessageSelector on(List<String> others) {
             return new MessageSelector(kind, sequence, timeNanos, others, batch, maxBytes, upToSequence, upToTimeNanos);
         }
 
-        /** The ways to select. */
+        /** The selection modes. */
         public enum Kind {
             /** The message at {@code sequence}. */
             AT,
-            /** The last one on {@code subjects[0]}, which may hold wildcards. */
+            /** The last message on {@code subjects[0]}, which may contain wildcards. */
             LAST,
-            /** From {@code sequence} on, those on {@code subjects[0]} (empty list: all), {@code batch} of them. */
+            /**
+             * Up to {@code batch} messages on {@code subjects[0]} (all subjects if empty), starting at {@code
+             * sequence}.
+             */
             NEXT,
-            /** As NEXT, from {@code timeNanos} on. */
+            /** Like NEXT, starting at {@code timeNanos}. */
             SINCE,
-            /** The last one of each subject that passes {@code subjects}. */
+            /** The last message of each subject that matches {@code subjects}. */
             LAST_OF_EACH,
-            /** As NEXT; where nothing is there, the answer comes with the next message, or after a second without one. */
+            /** Like NEXT, but if no message is available, waits up to one second for the next one. */
             AWAITED
         }
     }

@@ -13,26 +13,28 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream's leader answers a gateway. */
+/** A stream leader's response to a gateway. */
 public sealed interface StreamResponse {
-    /** A frame's reply. */
+    /** The reply to a frame or another proposed command. */
     record Replied(StreamReply reply) implements StreamResponse {}
 
-    /** Taken; what follows goes through the outbox. */
+    /** The request was accepted. Any further output goes through the outbox. */
     record Accepted() implements StreamResponse {}
 
-    /** A pull was taken, and its consumer can be borrowed. */
+    /** A pull request was accepted, and the consumer can be leased. */
     record Leasable() implements StreamResponse {}
 
     /**
-     * A consumer that its leader doesn't serve until it is given back. All that the leader has delivered has reached the borrower.
+     * A consumer lease. The leader does not serve the consumer until the lease is returned. All of the leader's earlier
+     * deliveries have reached the lease holder.
      *
-     * @param lease names it when it is given back
-     * @param consumerSequence of the last delivery
-     * @param from the stream's sequence at which to go on
+     * @param lease identifies the lease when it is returned
+     * @param consumerSequence the consumer sequence of the last delivery
+     * @param from the stream sequence to resume at
      * @param last the stream's last sequence
-     * @param pending how many messages between these two pass the consumer's filter
-     * @param gone how many of the stream's sequences have no message: a replica with fewer has yet to apply a removal
+     * @param pending the number of messages between {@code from} and {@code last} that match the consumer's filter
+     * @param gone the number of the stream's sequences without a message; a replica with fewer has yet to apply a
+     *     removal
      */
     record Leased(
             long lease,
@@ -48,18 +50,18 @@ public sealed interface StreamResponse {
 
     record Refused(Rejected reason) implements StreamResponse {}
 
-    /** A temporary refusal. {@code leader} is the node to ask instead, where known. */
+    /** A temporary refusal. {@code leader} is the node to ask instead, if known. */
     record NotNow(
             UnavailableException.Reason reason,
             String detail,
             @Nullable PeerId leader) implements StreamResponse {}
 
     /**
-     * A stream.
+     * A stream's config and state.
      *
-     * @param subjects message counts by subject, sorted; empty unless asked for
-     * @param subjectsTotal how many subjects pass the filter
-     * @param group members and leader; for display
+     * @param subjects message counts by subject, sorted; empty unless requested
+     * @param subjectsTotal the number of subjects that match the filter
+     * @param group members and leader, for display
      */
     record StreamStatus(
             StreamConfig config,
@@ -72,7 +74,7 @@ public sealed interface StreamResponse {
             GroupStatus group,
             List<OriginStatus> origins)
             implements StreamResponse {
-        /** The status of a stream that copies no other. */
+        /** The status of a stream without a mirror or sources. */
         public StreamStatus(
                 StreamConfig config,
                 long createdAtNanos,
@@ -92,12 +94,12 @@ public sealed interface StreamResponse {
     }
 
     /**
-     * How far the copying of another stream is.
+     * The progress of a mirror or source.
      *
-     * @param lag how many of its messages are to come
-     * @param silentNanos since it was last heard; -1 where it never was
-     * @param lastSequence of the last message that was copied
-     * @param error why it can't be read; empty where it can
+     * @param lag the number of the origin's messages still to be copied
+     * @param silentNanos the time since the origin last responded; -1 if never
+     * @param lastSequence the origin's sequence of the last copied message
+     * @param error why the origin cannot be read; empty if there is no error
      */
     record OriginStatus(
             StreamSource source, boolean isMirror, long lag, long silentNanos, long lastSequence, String error) {}
@@ -105,15 +107,15 @@ public sealed interface StreamResponse {
     record ConsumerStatuses(List<ConsumerStatus> consumers, GroupStatus group) implements StreamResponse {}
 
     /**
-     * Messages read.
+     * The messages that were read.
      *
-     * @param pending matching ones behind the last of these
-     * @param upToSequence the ceiling that was used for LAST_OF_EACH
+     * @param pending the number of matching messages after the last of these
+     * @param upToSequence the upper bound that was used for LAST_OF_EACH
      */
     record Messages(List<StoredMessage> messages, long pending, long lastSequence, long upToSequence)
             implements StreamResponse {}
 
-    /** A consumer. Times are nanoseconds since the epoch, 0 where there is none. */
+    /** A consumer's config and state. Times are nanoseconds since the epoch, or 0 if unset. */
     record ConsumerStatus(
             String consumerId,
             ConsumerConfig config,
@@ -132,9 +134,9 @@ public sealed interface StreamResponse {
             Pin pin) {}
 
     /**
-     * The client that a consumer serves alone.
+     * The client that a consumer is pinned to.
      *
-     * @param clientId empty where there is none
+     * @param clientId empty if there is none
      * @param sinceNanos since the epoch
      */
     record Pin(String clientId, long sinceNanos) {

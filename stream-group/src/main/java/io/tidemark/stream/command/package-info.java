@@ -1,6 +1,6 @@
 /**
- * What stands in a stream's log and what comes out of applying it; what gateways ask a stream's leader. Values only,
- * and their bytes ({@code StreamCodec}).
+ * The commands in a stream's Raft log, their replies and effects, and the requests and responses between gateways and a
+ * stream's leader. Contains only values and their encoding ({@code StreamCodec}).
  */
 @NullMarked
 package io.tidemark.stream.command;

@@ -4,11 +4,15 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who waits for a removal in steps before it reads the stream's counts, which follow those steps: counting what is hidden would
- * cost as much as removing it. Owned by the leader's thread.
+ * Requests that wait for an incremental removal to finish before they read the stream's counts. The counts follow the
+ * removal step by step, because counting the hidden messages would cost as much as removing them. Owned by the leader's
+ * thread.
  */
 final class AwaitedCounts {
-    /** Enough for some hundred thousand messages, and well within the time that clients and monitoring pages wait. */
+    /**
+     * Enough to remove a few hundred thousand messages, and well within the timeouts of clients and monitoring
+     * endpoints.
+     */
     private static final long MAX_WAIT_NANOS = 1_000_000_000L;
 
     private final ArrayDeque<Wait> waits = new ArrayDeque<>();
@@ -19,7 +23,7 @@ final class AwaitedCounts {
         waits.add(new Wait(nowNanos + MAX_WAIT_NANOS, then));
     }
 
-    /** Ends all waits where nothing is hidden any more, and else those whose time is over. */
+    /** Completes all waits if no messages are hidden any more, and otherwise those that have timed out. */
     void advance(BooleanSupplier hidesSome, long nowNanos) {
         boolean isRemoving = !waits.isEmpty() && hidesSome.getAsBoolean();
         while (!waits.isEmpty() && (!isRemoving || waits.element().untilNanos <= nowNanos)) {

@@ -14,16 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what the stream's consumers gave up to the streams that are to get it, oldest first; one that is refused goes behind
- * the others. What waits stands in the log until the other stream has stored it; that one passes over what it has already, so
- * each message arrives once, whoever leads meanwhile. Owned by the leader's thread.
+ * Forwards the messages that the stream's consumers gave up on to their dead-letter streams, oldest first; a rejected
+ * message moves to the back of the queue. A dead letter stays in the replicated state until the target stream has
+ * stored it, and the target skips duplicates, so each message arrives exactly once across leader changes. Owned by the
+ * leader's thread.
  */
 final class DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterForwarder.class);
     private static final int PAGE_BYTES = 256 << 10;
     private static final long MIN_RETRY_NANOS = 250_000_000L;
     private static final long MAX_RETRY_NANOS = 10_000_000_000L;
-    /** So many refused ones go behind the others at once. */
+    /** At most this many rejected messages in a row are moved to the back of the queue. */
     private static final int MAX_PASSED_OVER = 16;
 
     private final String streamId;
@@ -32,7 +33,7 @@ final class DeadLetterForwarder {
     private final LongSupplier nowNanos;
     private final Map<String, Round> rounds = new TreeMap<>();
 
-    /** Goes on with what an earlier leader left. */
+    /** Resumes with the dead letters that an earlier leader left. */
     DeadLetterForwarder(
             int stream, String streamId, LazyView view, LeaderLog log, OtherStreams others, LongSupplier nowNanos) {
         this.streamId = streamId;
@@ -42,7 +43,10 @@ final class DeadLetterForwarder {
         DeadLetters.targets(view.view(), stream).forEach(target -> waits(target, 0));
     }
 
-    /** Something waits for the stream of this name; {@code lost} older ones have gone, because too many do. */
+    /**
+     * Notes that dead letters are queued for the stream {@code target}; {@code lost} older ones were dropped because
+     * the queue was full.
+     */
     void waits(String target, int lost) {
         Round round = rounds.computeIfAbsent(target, Round::new);
         round.hasMore = true;
@@ -67,13 +71,13 @@ final class DeadLetterForwarder {
         return deadline;
     }
 
-    /** What goes to one stream: one page after the other. */
+    /** Forwarding to one target stream, one page at a time. */
     private final class Round {
         private final String target;
         private boolean hasMore;
         private boolean isBusy;
         private long delivered;
-        /** A page is taken or refused as a whole: after a refusal the messages go one by one. */
+        /** A page is accepted or rejected as a whole, so after a rejection the messages are sent one by one. */
         private int pageBytes = PAGE_BYTES;
 
         private long retryAtNanos = Long.MIN_VALUE;
@@ -98,23 +102,23 @@ final class DeadLetterForwarder {
             }
             isBusy = true;
             long last = page.numbers().get(page.numbers().size() - 1).last();
-            boolean isOne = page.messages().count() == 1;
-            boolean mayPass = isOne && passedOver < MAX_PASSED_OVER && hasOthers(scope, view, last);
+            boolean isSourcing = page.messages().count() == 1;
+            boolean mayPass = isSourcing && passedOver < MAX_PASSED_OVER && hasOthers(scope, view, last);
             others.propose(
                     scope.account(),
                     target,
-                    new StreamCommand.Receive(streamId, page.numbers(), page.messages()),
+                    new StreamCommand.ReceiveDeadLetters(streamId, page.numbers(), page.messages()),
                     (reply, failure) -> {
                         if (reply instanceof StreamReply.Done) {
                             log.propose(
-                                    new StreamCommand.HandedOn(target, last, false),
+                                    new StreamCommand.DeadLettersForwarded(target, last, false),
                                     (done, lost) -> next(last, done, true));
                         } else if (reply instanceof StreamReply.Refused && mayPass) {
                             passedOver++;
                             log.propose(
-                                    new StreamCommand.HandedOn(target, last, true),
+                                    new StreamCommand.DeadLettersForwarded(target, last, true),
                                     (done, lost) -> next(last, done, false));
-                        } else if (reply instanceof StreamReply.Refused && !isOne) {
+                        } else if (reply instanceof StreamReply.Refused && !isSourcing) {
                             isBusy = false;
                             pageBytes = 1;
                         } else {

@@ -5,9 +5,9 @@ import io.tidemark.stream.command.StreamReply;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Has commands applied by another stream of the same account, wherever its leader is. */
+/** Proposes commands to another stream of the same account, on whichever node its leader is. */
 public interface OtherStreams {
-    /** {@code then} gets the reply or why there is none, on the leader's thread. */
+    /** {@code then} receives the reply or the failure, on the leader's thread. */
     void propose(
             String account,
             String stream,

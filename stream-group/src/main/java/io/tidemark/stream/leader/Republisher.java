@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes what a stream has stored again, under other subjects and with headers that say where it stands. Owned by the
- * leader's thread.
+ * Republishes a stream's stored messages under mapped subjects, with headers that give their position in the stream.
+ * Owned by the leader's thread.
  */
 final class Republisher {
     private static final Logger LOG = LoggerFactory.getLogger(Republisher.class);
 
-    /** So much waits for the stream's account to be known here. */
+    /** How much is buffered until this node knows the stream's account. */
     private static final long MAX_WAITING_BYTES = 1 << 20;
 
     private final int stream;
@@ -44,7 +44,7 @@ final class Republisher {
         this.random = random;
     }
 
-    /** @param config as the stream's log holds it; null where it holds none yet */
+    /** @param config the config in the stream's log; null if the log has none yet */
     void configured(@Nullable StreamConfig config) {
         Republish republish = config == null ? null : config.features().republish();
         rule = config == null || republish == null
@@ -54,7 +54,7 @@ final class Republisher {
                         .orElse(null);
     }
 
-    /** The stream's account is known: what has waited for that leaves. */
+    /** Sets the stream's account and republishes the messages that were buffered until now. */
     void belongsTo(String newAccount) {
         account = newAccount;
         waiting.forEach(this::republish);
@@ -73,7 +73,7 @@ final class Republisher {
         }
     }
 
-    /** This member doesn't lead any more. */
+    /** Called when this member is no longer the leader. */
     void stop() {
         waiting.forEach(arrived -> lost += arrived.block().count());
         waiting.clear();
@@ -98,7 +98,7 @@ final class Republisher {
         while (message.next()) {
             String subject = message.subject();
             String to = mapper.matches(subject) ? mapper.map(subject, random::nextInt) : "";
-            // A mapping may lead back into the stream: that would never end.
+            // A mapping may lead back into the stream, which would loop forever.
             if (!to.isEmpty() && config.subjects().stream().noneMatch(own -> new Subject(own).matches(to))) {
                 long timeNanos = message.timeNanos(arrived.timeNanos());
                 Bytes headers = message.headers();
@@ -119,7 +119,7 @@ final class Republisher {
         }
     }
 
-    /** As Go writes it: without zeros at the end of the fraction. */
+    /** Formats the time as Go does, without trailing zeros in the fraction. */
     private static String time(long nanos) {
         Instant instant =
                 Instant.ofEpochSecond(Math.floorDiv(nanos, 1_000_000_000L), Math.floorMod(nanos, 1_000_000_000L));

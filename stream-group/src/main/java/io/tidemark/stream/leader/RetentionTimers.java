@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a stream's log has to remove what is too old, do what is due, and free space: proposes it then. Owned by the leader's
- * thread.
+ * Timers that propose a stream's maintenance commands: expiry by {@code max_age}, actions that are due for single
+ * messages, and freeing space. Owned by the leader's thread.
  */
 final class RetentionTimers {
     private static final int FREE_LIMIT = 10_000;
@@ -30,7 +30,7 @@ final class RetentionTimers {
     private boolean isFreeing;
     private boolean isFreeNeeded;
     private long nextFreeNanos;
-    /** When the log has something to do with a message; {@link Long#MAX_VALUE} where it hasn't. */
+    /** When the next action on a message is due; {@link Long#MAX_VALUE} if there is none. */
     private long nextDueNanos = Long.MAX_VALUE;
 
     RetentionTimers(LeaderLog log, LongSupplier epochNanos, long nowNanos) {
@@ -40,18 +40,18 @@ final class RetentionTimers {
         nextFreeNanos = nowNanos + FREE_INTERVAL_NANOS;
     }
 
-    /** There is something to free. */
+    /** Requests a {@code Free} command. */
     void free() {
         isFreeNeeded = true;
     }
 
-    /** A schedule waits for its time zone. */
+    /** Notes that a schedule is waiting for this time zone's rules. */
     void needs(String zone) {
         neededZones.add(zone);
         isFreeNeeded = true;
     }
 
-    /** Something is due; {@code atNanos} is since the epoch, 0 means never. */
+    /** Notes that an action is due at {@code atNanos} since the epoch; 0 means never. */
     void dueAt(long atNanos, long nowNanos) {
         if (atNanos > 0) {
             long leftNanos = Durations.bounded(atNanos - epochNanos.getAsLong());
@@ -59,12 +59,12 @@ final class RetentionTimers {
         }
     }
 
-    /** The stream's config is another one. */
+    /** Called when the stream's config has changed. */
     void configured(long nowNanos) {
         nextAgeCheckNanos = nowNanos;
     }
 
-    /** Messages arrived: one of them may be the next that is too old. */
+    /** Called when messages have arrived; one of them may be the next to expire. */
     void arrived(long nowNanos) {
         if (nextAgeCheckNanos == Long.MAX_VALUE) {
             nextAgeCheckNanos = nowNanos;
@@ -80,7 +80,7 @@ final class RetentionTimers {
         }
     }
 
-    /** Proposes the removal of what is too old, and looks when the next message will be. */
+    /** Proposes the removal of expired messages, or computes when the next message expires. */
     private void sweep(long maxAgeNanos, LazyView view, long nowNanos) {
         long firstTimeNanos = maxAgeNanos == 0 ? 0 : view.reader().firstAgingTimeNanos();
         if (firstTimeNanos == 0) {
@@ -94,7 +94,8 @@ final class RetentionTimers {
         }
         nextAgeCheckNanos = nowNanos + SWEEP_INTERVAL_NANOS;
         long cutoffNanos = epochNanos.getAsLong() - maxAgeNanos;
-        // After the age was raised, an earlier cutoff would bring back what the removal under way has hidden.
+        // After {@code max_age} was raised, an earlier cutoff would bring back messages that the running removal has
+        // hidden.
         if (cutoffNanos >= view.reader().expiringUpToNanos()) {
             isExpiring = true;
             log.propose(new StreamCommand.RemoveExpired(cutoffNanos), (reply, failure) -> isExpiring = false);
@@ -106,7 +107,7 @@ final class RetentionTimers {
         isFreeNeeded = false;
         nextFreeNanos = nowNanos + FREE_INTERVAL_NANOS;
         nextDueNanos = Long.MAX_VALUE;
-        StreamCommand.Free free = new StreamCommand.Free(FREE_LIMIT, List.copyOf(neededZones));
+        StreamCommand.Maintain free = new StreamCommand.Maintain(FREE_LIMIT, List.copyOf(neededZones));
         neededZones.clear();
         log.propose(free, (reply, failure) -> {
             isFreeing = false;

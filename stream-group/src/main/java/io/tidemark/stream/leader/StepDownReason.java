@@ -1,9 +1,9 @@
 package io.tidemark.stream.leader;
 
-/** Why a stream's leader ends by plan. */
+/** The reason for a planned step-down of a stream's leader. */
 public enum StepDownReason {
-    /** Its node stops: a stream of one replica has no leader then. */
+    /** The node is stopping, which leaves a single-replica stream without a leader. */
     SHUTDOWN,
-    /** Another node is to lead. */
+    /** Leadership is being transferred to another node. */
     HAND_OVER
 }

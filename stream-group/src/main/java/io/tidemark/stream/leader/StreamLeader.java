@@ -51,16 +51,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a stream runs: its consumers, the age timer, the freeing of space, and the difference between what
- * the meta group wants and what the log holds. Made when leadership begins, stopped when it ends. Owned by the group's
- * serial executor; call {@link #advance} after every run of calls, and again at {@link #nextDeadlineNanos}.
+ * The services that run on a stream's leader: its consumers, the expiry timer, freeing of space, and reconciling the
+ * log with the meta group's desired state. Created when this node becomes the leader, and stopped when it steps down.
+ * Owned by the group's serial executor; call {@link #advance} after every batch of calls, and again at {@link
+ * #nextDeadlineNanos}.
  */
 public final class StreamLeader {
-    /** A leader that was to be replaced and still leads after so long goes on. */
+    /** A leader that was to be replaced but still leads after this time resumes serving. */
     private static final long RETIREMENT_NANOS = 5_000_000_000L;
 
     private static final int MAX_LAST_ENTRIES = 10;
-    /** A run that comes this much late counts as a pause of this process. */
+    /** A run that is this late counts as a pause of this process. */
     private static final long PAUSE_NANOS = 500_000_000L;
 
     private final int stream;
@@ -74,7 +75,7 @@ public final class StreamLeader {
     private final DesiredStateReconciler desired;
     private final WorkQueueCleanup finishedJobs;
     private final Republisher republisher;
-    /** What came before the consumers were known here, in order. */
+    /** Requests that arrived before the consumers were loaded, in order. */
     private final ReconcileWaiters readyWaits = new ReconcileWaiters();
 
     private final StreamBlocks blocks;
@@ -90,7 +91,7 @@ public final class StreamLeader {
     private long lastRunNanos;
     private boolean isStopped;
 
-    /** Builds the leader's picture from what is applied here. */
+    /** Builds the leader's in-memory state from the locally applied state. */
     public StreamLeader(int stream, LeaderLog log, Ports ports, long seed, long nowNanos) {
         this.stream = stream;
         this.log = log;
@@ -104,7 +105,7 @@ public final class StreamLeader {
         desired = new DesiredStateReconciler(stream, log, ports.nowNanos(), new DesiredStateReconciler.Steps() {
             @Override
             public void removing(String consumerId) {
-                // The log hears first of the acks that came before.
+                // Earlier acks must reach the log before the removal.
                 held(consumerId)
                         .forEach(service -> recordHeld(service, ports.nowNanos().getAsLong()));
             }
@@ -126,10 +127,10 @@ public final class StreamLeader {
     }
 
     /**
-     * What a stream's leader acts through, and its clocks.
+     * The interfaces that a stream's leader acts through, and its clocks.
      *
-     * @param nowNanos the monotonic clock, for what the log answers
-     * @param onInactive gets the ids of consumers that the meta group is to remove
+     * @param nowNanos the monotonic clock, for handling replies from the log
+     * @param onInactive receives the ids of consumers that the meta group should remove
      */
     public record Ports(
             Outbox outbox,
@@ -147,26 +148,31 @@ public final class StreamLeader {
         AutoCloseable watch(String account, String subject, String consumerId);
     }
 
-    // ---- wanted state
+    // ---- desired state
 
-    /** What the meta group wants; the difference is proposed. Older than the last one: ignored. */
+    /**
+     * Sets the desired state from the meta group and proposes the difference. A state older than the previous one is
+     * ignored.
+     */
     public void desired(DesiredStream newDesired) {
         republisher.belongsTo(newDesired.account());
         desired.want(newDesired);
     }
 
     /**
-     * Runs {@code then} once the log holds the wanted state of at least that revision, or this has stopped; at once where it is so.
+     * Runs {@code then} once the log holds the desired state of at least that revision or this leader has stopped,
+     * which may be immediately.
      *
-     * @param turnedAway run in its place where too many wait, or the wait takes too long; so in all waits for the log
+     * @param turnedAway runs instead if too many requests are waiting or the wait times out; the same applies to all
+     *     waits for the log
      */
     public void whenApplied(long revision, Runnable then, Runnable turnedAway) {
         desired.whenReached(revision, then, turnedAway);
     }
 
     /**
-     * As {@link #whenApplied}, but doesn't wait for the consumers of a stream that has stopped: whoever is to edit it asks for its
-     * info first.
+     * Like {@link #whenApplied}, but doesn't wait for the consumers of a halted stream, because a client requests the
+     * stream's info before it edits the stream.
      */
     public void whenDescribable(long revision, Runnable then, Runnable turnedAway) {
         if (desired.hasStoppedAsConfigured(revision)) {
@@ -176,12 +182,12 @@ public final class StreamLeader {
         }
     }
 
-    /** Whether the consumers are known here. */
+    /** Whether the consumers are loaded. */
     public boolean isReady() {
         return scope != null;
     }
 
-    /** Runs {@code then} once the consumers are known here, or this has stopped; at once where it is so. */
+    /** Runs {@code then} once the consumers are loaded or this leader has stopped, which may be immediately. */
     public void whenReady(Runnable then, Runnable turnedAway) {
         if (isReady() || isStopped) {
             then.run();
@@ -190,7 +196,10 @@ public final class StreamLeader {
         }
     }
 
-    /** Runs {@code then} once a consumer that is wanted is served, or this has stopped; at once for any other. */
+    /**
+     * Runs {@code then} once the consumer is being served or this leader has stopped; immediately if the consumer isn't
+     * in the desired state.
+     */
     public void whenServed(String consumer, Runnable then, Runnable turnedAway) {
         DesiredStream target = desired.desired();
         if (target != null
@@ -202,7 +211,7 @@ public final class StreamLeader {
         }
     }
 
-    /** Runs {@code then} once the stream's counts leave out all that is hidden, or after a while. */
+    /** Runs {@code then} once the stream's counts exclude all hidden messages, or after a timeout. */
     public void whenCounted(long nowNanos, Runnable then) {
         if (isStopped || !blocks.mayHoldPendingDeletes()) {
             then.run();
@@ -211,7 +220,7 @@ public final class StreamLeader {
         }
     }
 
-    /** The account is known: consumers can be served. */
+    /** Starts serving consumers, now that the account is known. */
     private void openScope(@Nullable DesiredStream target, LazyView view, long nowNanos) {
         StreamConfig config = view.reader().config();
         if (config == null || target == null) {
@@ -263,9 +272,9 @@ public final class StreamLeader {
         }
     }
 
-    // ---- what was applied
+    // ---- applied commands
 
-    /** An effect of an applied command, in order. */
+    /** Handles an effect of an applied command. Effects arrive in log order. */
     public void applied(StreamEffect effect, long nowNanos) {
         if (effect instanceof MessagesArrived arrived) {
             arrived(arrived, nowNanos);
@@ -290,7 +299,7 @@ public final class StreamLeader {
             if (deadLetters != null) {
                 deadLetters.waits(waits.target(), waits.lost());
             }
-        } else if (effect instanceof StreamEffect.FreeNeeded) {
+        } else if (effect instanceof StreamEffect.MaintenanceNeeded) {
             blocks.unfinished();
             retention.free();
         } else if (effect instanceof StreamEffect.DueAt due) {
@@ -301,12 +310,12 @@ public final class StreamLeader {
             batchAbandoned(abandoned);
         } else if (effect instanceof StreamEffect.Configured) {
             configured(nowNanos);
-        } else if (!(effect instanceof StreamEffect.Left)) { // its group takes the leader away
+        } else if (!(effect instanceof StreamEffect.Left)) { // the group stops this leader
             throw new IllegalStateException("nothing is done about " + effect);
         }
     }
 
-    /** Asks the meta group to remove it, now and as long as it is there. */
+    /** Asks the meta group to remove the consumer. The request is repeated while the consumer exists. */
     private void inactive(ConsumerService service, long nowNanos) {
         service.inactivity.asked(nowNanos);
         consumers.ready(service);
@@ -357,7 +366,7 @@ public final class StreamLeader {
         ConsumerService service = consumers.remove(id);
         if (service != null) {
             service.stop(status);
-            if (SourcingConsumer.isOne(service.config())
+            if (SourcingConsumer.isSourcing(service.config())
                     && service.scope.config().retention() == StreamConfig.Retention.WORK_QUEUE) {
                 finishedJobs.copyLeft(consumers.all());
             }
@@ -380,9 +389,9 @@ public final class StreamLeader {
         }
     }
 
-    // ---- what clients ask
+    // ---- client requests
 
-    /** Acks of a consumer, by name. Returns false where there is no such consumer here. */
+    /** Handles acks for the named consumer. Returns false if there is no such consumer here. */
     public boolean acks(String consumer, List<Ack> acks, long nowNanos) {
         ConsumerService service = consumers.named(consumer);
         if (service == null) {
@@ -398,7 +407,10 @@ public final class StreamLeader {
         return true;
     }
 
-    /** Runs {@code then} once the consumer's acks that ask for an answer have it, or it isn't served here any more. */
+    /**
+     * Runs {@code then} once the consumer's acks that request a confirmation have received it, or the consumer is no
+     * longer served here.
+     */
     public void whenConfirmed(String consumer, Runnable then) {
         ConsumerService service = consumers.named(consumer);
         if (service == null) {
@@ -408,7 +420,7 @@ public final class StreamLeader {
         }
     }
 
-    /** A pull request to a consumer, by name. Returns false where there is no such consumer here. */
+    /** Handles a pull request to the named consumer. Returns false if there is no such consumer here. */
     public boolean pull(String consumer, String reply, PullSpec spec, long nowNanos) {
         ConsumerService service = consumers.named(consumer);
         if (service == null) {
@@ -425,7 +437,7 @@ public final class StreamLeader {
         return leases;
     }
 
-    /** Ends the pin of a consumer's client. Returns false where there is no such consumer or group here. */
+    /** Unpins a consumer's pinned client. Returns false if there is no such consumer or priority group here. */
     public boolean unpin(String consumer, String group) {
         ConsumerService service = consumers.named(consumer);
         if (service == null || !service.unpin(group)) {
@@ -435,7 +447,7 @@ public final class StreamLeader {
         return true;
     }
 
-    /** A flow control answer. Returns false where there is no such consumer here. */
+    /** Handles a flow control response. Returns false if there is no such consumer here. */
     public boolean flowControl(StreamRequest.FlowControl answer, long nowNanos) {
         ConsumerService service = consumers.named(answer.consumer());
         if (service == null) {
@@ -447,8 +459,8 @@ public final class StreamLeader {
     }
 
     /**
-     * Proposes the acks that wait for company, because somebody is about to read what they change, and runs what comes then
-     * once they are recorded.
+     * Proposes the buffered acks, because a request is about to read the state they change. Runs {@code then} once they
+     * are recorded.
      */
     public void recordHeld(long nowNanos, Runnable then) {
         List<ConsumerService> held = consumers.attentive().stream()
@@ -468,10 +480,10 @@ public final class StreamLeader {
     }
 
     /**
-     * Another leader is to follow: serves nobody for a while, records what that one should know, ends the waiting pulls, and
-     * runs {@code then}.
+     * Prepares for a leader change: pauses serving for a while, records the state that the next leader needs,
+     * terminates the waiting pulls, and runs {@code then}.
      */
-    public void retire(StepDownReason why, long nowNanos, Runnable then) {
+    public void prepareStepDown(StepDownReason why, long nowNanos, Runnable then) {
         retiredUntilNanos = nowNanos + RETIREMENT_NANOS;
         leases.whenBack(
                 name -> true,
@@ -490,7 +502,7 @@ public final class StreamLeader {
         consumers.all().forEach(service -> service.pulls.endAll(status, isLast));
     }
 
-    /** At most so many entries: a group without a majority records nothing. */
+    /** Proposes at most {@code entries} entries, because a group without a quorum records nothing. */
     private void recordAll(int entries, long nowNanos, Runnable then) {
         List<ConsumerService> all = List.copyOf(consumers.all());
         try (LazyView view = new LazyView(log, stream)) {
@@ -507,7 +519,7 @@ public final class StreamLeader {
         }
     }
 
-    /** A listener came to a push consumer's subject, or left it. */
+    /** Called when a push consumer's deliver subject gains or loses a subscriber. */
     public void interestChanged(String consumerId, long nowNanos) {
         held(consumerId).forEach(service -> {
             service.interestChanged(nowNanos);
@@ -515,7 +527,7 @@ public final class StreamLeader {
         });
     }
 
-    /** The consumers of these names (none: all) as {@code view} holds them, sorted by name. */
+    /** Describes the named consumers (all, if the list is empty) as of {@code view}, sorted by name. */
     public List<ConsumerStatus> describe(View view, List<String> names) {
         List<ConsumerStatus> statuses = new ArrayList<>();
         try (LazyView local = new LazyView(log, stream)) {
@@ -539,8 +551,8 @@ public final class StreamLeader {
     }
 
     /**
-     * Runs {@code then} once a message of these subjects may be there at or behind a sequence. Where none comes for a second,
-     * it gets the stream's last sequence.
+     * Calls {@code then} once a message on these subjects may exist at or after {@code sequence}. If none arrives
+     * within a second, {@code then} receives the stream's last sequence.
      */
     public void await(long sequence, List<String> subjects, long nowNanos, Consumer<OptionalLong> then) {
         if (isStopped || blocks.last() >= Math.max(1, sequence)) {
@@ -552,7 +564,7 @@ public final class StreamLeader {
 
     // ---- running
 
-    /** Does what is due, serves who is ready, and records what came of it. */
+    /** Runs due timers, serves the ready consumers, and records their progress. */
     public void advance(long nowNanos) {
         if (isStopped) {
             return;
@@ -632,17 +644,17 @@ public final class StreamLeader {
         return Math.min(Math.min(deadline, awaited.nextDeadlineNanos()), consumers.nextDeadlineNanos());
     }
 
-    /** Whether somebody would notice it, if this heard a little later that messages have come or gone. */
+    /** Whether a short delay in processing added or removed messages would be noticeable. */
     public boolean awaitsMessages() {
         return scope == null || consumers.awaitMessages() || !awaited.isEmpty() || !feeds.isEmpty();
     }
 
-    /** This member doesn't lead any more. */
+    /** Called when this member is no longer the leader. */
     public void stepDown() {
         stop(StatusHeaders.LEADERSHIP_CHANGE);
     }
 
-    /** The stream is being removed. */
+    /** Called when the stream is being removed. */
     public void removed() {
         stop(StatusHeaders.CONSUMER_DELETED);
     }
@@ -661,17 +673,20 @@ public final class StreamLeader {
         feeds.close();
     }
 
-    /** How far the copying of other streams into this one is: of the mirror, or of each source. */
+    /** The status of the mirror or of each source. */
     public List<OriginStatus> origins() {
         return feeds.status();
     }
 
-    /** Any thread: how many consumers the view holds. They are counted there only while the log is behind what is wanted. */
+    /**
+     * The number of consumers. They are counted in the view only while the log lags the desired state. Any thread may
+     * call.
+     */
     public int consumerCount(View view) {
         return desired.consumerCount(new ConsumerReader(view, stream));
     }
 
-    /** True once this has stopped: what waits must ask the next leader. */
+    /** True once this leader has stopped; waiting requests must then go to the next leader. */
     public boolean isStopped() {
         return isStopped;
     }

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which JetStream API this server speaks, and the three metadata entries by which it says so on streams and consumers:
- * the level that the asset needs is stored, the server's own version and level are only shown.
+ * The JetStream API level of this server, and the three metadata entries that report it on streams and consumers. The
+ * asset's required level is stored; the server's version and level are only added to responses.
  */
 public final class ApiLevel {
-    /** The version of nats-server whose API is offered: clients choose their features by it. */
+    /** The nats-server version whose API is implemented. Clients use the version to select features. */
     public static final String SERVER_VERSION = "2.15.1";
 
     public static final int SERVER_LEVEL = 5;
@@ -19,7 +19,7 @@ public final class ApiLevel {
 
     private ApiLevel() {}
 
-    /** Whether this server speaks the level that a header asks for; what is no number never is. */
+    /** Whether this server supports the level that a header requires. False if the level is not a number. */
     public static boolean isOffered(String level) {
         try {
             return Text.parseInt(Text.strip(level)) <= SERVER_LEVEL;
@@ -28,14 +28,14 @@ public final class ApiLevel {
         }
     }
 
-    /** The metadata as stored: the server's three keys are its own, whatever was given. */
+    /** The metadata to store. Client-supplied values for the server's three keys are discarded. */
     public static Map<String, String> stored(Map<String, String> given, int requiredLevel) {
         Map<String, String> stored = new TreeMap<>(plain(given));
         stored.put(REQUIRED_LEVEL_KEY, Integer.toString(requiredLevel));
         return stored;
     }
 
-    /** The stored metadata as it is shown in responses; sorted. */
+    /** The stored metadata as shown in responses, sorted by key. */
     public static Map<String, String> shown(Map<String, String> stored) {
         Map<String, String> shown = new TreeMap<>(stored);
         shown.put(VERSION_KEY, SERVER_VERSION);
@@ -43,7 +43,7 @@ public final class ApiLevel {
         return shown;
     }
 
-    /** Without the server's three keys: what two configs are compared by. */
+    /** The metadata without the server's three keys, for comparing configs. */
     public static Map<String, String> plain(Map<String, String> metadata) {
         Map<String, String> plain = new TreeMap<>(metadata);
         plain.remove(REQUIRED_LEVEL_KEY);

@@ -9,7 +9,7 @@ public final class AssetName {
 
     private AssetName() {}
 
-    /** Whether the name is not empty and free of blanks, line ends and {@code . * > \ /}. Says nothing of the length. */
+    /** Whether the name is non-empty and has no whitespace or any of {@code . * > \ /}. Does not check the length. */
     public static boolean isValid(String name) {
         if (name.isEmpty()) {
             return false;

@@ -1,6 +1,6 @@
 package io.tidemark.stream.model;
 
-/** What the rules make of a request: a complete config, or why not. */
+/** The result of validating a request: a complete config or the reason for rejection. */
 public sealed interface Checked<T> {
     record Accepted<T>(T config) implements Checked<T> {}
 

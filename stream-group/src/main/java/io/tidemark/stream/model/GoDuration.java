@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Durations as Go writes them: {@code 1m30s}, {@code 250ms}, {@code 1h0m0s}. Values are nanoseconds. */
+/** Formats and parses durations in Go syntax: {@code 1m30s}, {@code 250ms}, {@code 1h0m0s}. Values are nanoseconds. */
 public final class GoDuration {
     private static final Map<String, Long> UNITS = Map.of(
             "ns", 1L,
@@ -41,7 +41,7 @@ public final class GoDuration {
         return sign + (minutes < 60 ? "" : minutes / 60 + "h") + minutes % 60 + "m" + seconds;
     }
 
-    /** Empty where the text is no duration or beyond a long. */
+    /** Returns empty if the text is not a duration or overflows a long. */
     public static OptionalLong parse(String text) {
         boolean negative = text.startsWith("-");
         String rest = negative || text.startsWith("+") ? text.substring(1) : text;

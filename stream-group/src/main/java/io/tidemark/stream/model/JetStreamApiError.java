@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The API's errors: the only place with their numbers. An entry arrives with the code that uses it. */
+/**
+ * The JetStream API errors. This is the only place that defines their codes. Add a constant together with the code that
+ * uses it.
+ */
 public enum JetStreamApiError {
     ACCOUNT_RESOURCES_EXCEEDED(400, 10002, "resource limits exceeded for account"),
     BAD_REQUEST(400, 10003, "bad request"),
@@ -203,7 +206,7 @@ public enum JetStreamApiError {
         this.text = text;
     }
 
-    /** The one with this {@code err_code}; throws {@link IllegalArgumentException} where there is none. */
+    /** The error with this {@code err_code}. Throws {@link IllegalArgumentException} if there is none. */
     public static JetStreamApiError withCode(int errorCode) {
         JetStreamApiError error = BY_ERROR_CODE.get(errorCode);
         if (error == null) {
@@ -222,7 +225,7 @@ public enum JetStreamApiError {
         return errorCode;
     }
 
-    /** The text, with the detail in its place. */
+    /** The description, with the placeholder replaced by {@code detail}. */
     public String describe(String detail) {
         return text.replace(DETAIL, detail);
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Shows an immutable map. Subclasses say more of its entries, or find them in other ways, too. */
+/** A read-only view of an immutable map. Subclasses add information about the entries or further lookups. */
 public abstract class MapView<K, V> extends AbstractMap<K, V> {
     private final Map<K, V> shown;
 

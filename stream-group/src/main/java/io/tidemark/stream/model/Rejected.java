@@ -1,9 +1,9 @@
 package io.tidemark.stream.model;
 
 /**
- * An expected no: an API error with what fills its text.
+ * An expected rejection: an API error and the detail for its description.
  *
- * @param detail replaces the placeholder of {@link JetStreamApiError}'s text; empty where it has none
+ * @param detail replaces the placeholder in the {@link JetStreamApiError} text; empty if the text has none
  */
 public record Rejected(JetStreamApiError error, String detail) {
     public static Rejected of(JetStreamApiError error) {

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The eight characters by which nats-server names peers, accounts in ack subjects, and origins of messages. */
+/** The eight-character hash that nats-server uses for peer names, accounts in ack subjects, and message sources. */
 public final class ShortHash {
     private static final int SIZE = 8;
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     private ShortHash() {}
 
-    /** Drawn from the name. */
+    /** Hashes the name. */
     public static String of(String name) {
         byte[] digest = sha256(name);
         StringBuilder hash = new StringBuilder(SIZE);

@@ -2,7 +2,10 @@ package io.tidemark.stream.model;
 
 import java.util.List;
 
-/** Values that stored records name by their place in a list. A new value goes to the list's end, and none ever moves. */
+/**
+ * Decodes values that stored records identify by their index in a list. New values must be appended to the list, and
+ * existing ones must never move.
+ */
 public final class StoredNumbers {
     private StoredNumbers() {}
 

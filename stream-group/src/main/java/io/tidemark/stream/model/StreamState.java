@@ -1,13 +1,13 @@
 package io.tidemark.stream.model;
 
 /**
- * What a stream holds, in numbers.
+ * A stream's message counts and sequence range.
  *
- * @param firstSequence of the first message still there; {@code lastSequence} + 1 once it was emptied; 0 as long as an
- *     ordinary stream has held nothing and wasn't purged
- * @param firstTimeNanos since the epoch; 0 where nothing is there
- * @param lastTimeNanos since the epoch; 0 where nothing ever was
- * @param deletedCount gaps between first and last
+ * @param firstSequence the first remaining message's sequence; {@code lastSequence} + 1 once the stream was emptied; 0
+ *     if an ordinary stream has never held a message or been purged
+ * @param firstTimeNanos since the epoch; 0 if the stream is empty
+ * @param lastTimeNanos since the epoch; 0 if the stream has never held a message
+ * @param deletedCount the number of missing sequences between first and last
  */
 public record StreamState(
         long messages,

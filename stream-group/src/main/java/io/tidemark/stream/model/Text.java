@@ -3,8 +3,8 @@ package io.tidemark.stream.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text operations for apply, whose results must not change with the JVM's version of Unicode. They do what their namesakes
- * in Java 17 do, because older builds apply the same entries with those.
+ * String operations for apply, whose results must not depend on the JVM's Unicode version. They behave like the Java 17
+ * methods of the same names, which older builds use to apply the same entries.
  */
 public final class Text {
     private static final String WHITESPACE = " \t\n\u000b\f\r\u001c\u001d\u001e\u001f\u1680\u2000\u2001\u2002\u2003"
@@ -32,7 +32,7 @@ public final class Text {
         return text.substring(from, to);
     }
 
-    /** For comparisons with ASCII keywords: only letters that become ASCII are changed. */
+    /** For comparisons with ASCII keywords: only letters whose lower case is ASCII are converted. */
     public static String toLowerCase(String text) {
         char[] chars = text.toCharArray();
         for (int i = 0; i < chars.length; i++) {
@@ -42,7 +42,7 @@ public final class Text {
         return String.valueOf(chars);
     }
 
-    /** @param keyword in lower case ASCII, without an i */
+    /** @param keyword lower-case ASCII that does not contain the letter i */
     public static boolean equalsIgnoreCase(@Nullable String text, String keyword) {
         return text != null && toLowerCase(text).replace(LONG_S, 's').equals(keyword);
     }

@@ -6,21 +6,21 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * An immutable sorted map. A change makes another one that shares most of this one's memory and knows the latest changes, so
- * that nobody has to look at every entry after each of them.
+ * An immutable sorted map that tracks its recent changes. Each update returns a new map that shares most of its
+ * structure with this one, and readers can find the changed keys without comparing every entry.
  */
 public final class TrackedMap<K extends Comparable<? super K>, V> extends MapView<K, V> {
-    /** Changes that are known. Who saw less than these looks at every entry. */
+    /** The number of changes tracked. A reader that is further behind must check every entry. */
     private static final int MAX_KNOWN = 32;
 
     private final PSortedMap<K, V> entries;
     private final PSortedMap<Long, Step<K>> steps;
-    /** How many changes there were. */
+    /** The total number of changes. */
     private final long number;
-    /** Stands for this very state. */
+    /** An identity token for this version of the map. */
     private final Object state = new Object();
 
-    /** One change: of which entry, and in which state. */
+    /** One change: the version before the change, and the changed key. */
     private record Step<K>(Object before, K key) {}
 
     private TrackedMap(PSortedMap<K, V> entries, PSortedMap<Long, Step<K>> steps, long number) {
@@ -47,7 +47,7 @@ public final class TrackedMap<K extends Comparable<? super K>, V> extends MapVie
         return new TrackedMap<>(next, known.size() > MAX_KNOWN ? known.minus(known.firstKey()) : known, number + 1);
     }
 
-    /** Keys whose entries may be otherwise than in an earlier map, those that are new or gone among them. */
+    /** The keys whose entries may differ from an earlier map, including added and removed keys. */
     public Set<K> since(TrackedMap<K, V> earlier) {
         if (earlier.state == state) {
             return Set.of();

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A time zone as a log entry carries it: its offsets from UTC over some years. Times are seconds since the epoch.
+ * A time zone as carried in a log entry: the zone's UTC offsets over several years. Times are seconds since the epoch.
  *
- * @param periods ascending; the first one also holds before its start. Empty if the zone is unknown
+ * @param periods ascending; the first also applies before its start. Empty if the zone is unknown
  */
 public record ZoneOffsets(String name, List<Period> periods) {
     /** No zone has a longer name. */
@@ -21,7 +21,7 @@ public record ZoneOffsets(String name, List<Period> periods) {
         periods = List.copyOf(periods);
     }
 
-    /** An offset that holds from {@code start} until the next period. */
+    /** An offset that applies from {@code start} until the next period. */
     public record Period(long start, int offsetSeconds) {}
 
     public static ZoneOffsets unknown(String name) {
@@ -41,8 +41,8 @@ public record ZoneOffsets(String name, List<Period> periods) {
     }
 
     /**
-     * The instant of a local time. One that occurs twice takes the preferred offset, or else the earlier instant; one that is
-     * skipped moves forward by the length of the gap.
+     * The instant of a local time. An ambiguous time uses the preferred offset, or else the earlier instant. A skipped
+     * time moves forward by the length of the gap.
      */
     public long instantOf(long localSecond, int preferredOffset) {
         if (offsetAt(localSecond - preferredOffset) == preferredOffset) {
@@ -58,7 +58,7 @@ public record ZoneOffsets(String name, List<Period> periods) {
         return instant;
     }
 
-    /** The number of periods, each as start (8) and offset (4), then the name. */
+    /** Encodes the number of periods, each period as start (8) and offset (4), then the name. */
     public Bytes encode() {
         BytesWriter writer = new BytesWriter(32 + 12 * periods.size()).varint(periods.size());
         periods.forEach(period -> writer.i64(period.start).i32(period.offsetSeconds));

@@ -5,38 +5,41 @@ import io.tidemark.stream.model.message.MessageBlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the accounts of streams may still store. A leader asks before it proposes messages, so it must cost little and never
- * block. Any thread.
+ * The remaining storage quota of the streams' accounts. A leader checks it before proposing messages, so it must be
+ * cheap and never block. Thread-safe.
  */
 @FunctionalInterface
 public interface AccountQuota {
     AccountQuota UNLIMITED = (stream, messages) -> null;
 
-    /** Sets room aside for as many of the messages as there is, from the first on; null where the account has no limit. */
+    /** Reserves room for as many of the messages as fit, starting with the first; null if the account has no limit. */
     @Nullable
     Claim claim(int stream, MessageBlock messages);
 
-    /** The same for dead letters. Those that wait aren't counted against them: they would keep each other from arriving. */
+    /**
+     * The same for dead letters. Queued dead letters don't count against the quota here, or they would block each other
+     * from being delivered.
+     */
     default @Nullable Claim claimDeadLetters(int stream, MessageBlock messages) {
         return claim(stream, messages);
     }
 
-    /** How many bytes the stream's schedules may publish; {@link Long#MAX_VALUE} for any number. */
+    /** How many bytes the stream's schedules may publish; {@link Long#MAX_VALUE} if unlimited. */
     default long roomForSchedules(int stream) {
         return Long.MAX_VALUE;
     }
 
-    /** Room that was set aside. */
+    /** A reservation of room. */
     interface Claim {
-        /** For how many of the messages. */
+        /** How many of the messages fit. */
         int count();
 
-        /** Why the others aren't stored. */
+        /** The error for the messages that don't fit. */
         default JetStreamApiError refusal() {
             return JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED;
         }
 
-        /** They are stored, or never will be. */
+        /** Releases the reservation once the messages are stored or never will be. */
         void release();
     }
 }

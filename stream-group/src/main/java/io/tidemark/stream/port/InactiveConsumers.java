@@ -1,6 +1,9 @@
 package io.tidemark.stream.port;
 
-/** Told of consumers that nobody has used for their inactivity threshold: the meta group is to remove them. Any thread. */
+/**
+ * Is notified of consumers that have exceeded their inactive threshold, so that the meta group can remove them.
+ * Thread-safe.
+ */
 @FunctionalInterface
 public interface InactiveConsumers {
     void inactive(int stream, String consumerId);

@@ -5,14 +5,14 @@ import io.tidemark.storage.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How a call reaches a stream on another node; the gateway's route implements it. Calls from one event loop to one node
- * arrive in order, behind the interest changes and messages that the loop sent before.
+ * Carries a call to a stream on another node; implemented by the client front end's routes. Calls from one event loop
+ * to one node arrive in order, after the interest changes and messages that the loop sent earlier.
  */
 public interface LeaderLink {
     /**
-     * Brings an encoded {@link io.tidemark.stream.command.StreamRequest} to the node's {@code StreamGroups.handle} and its
-     * answer back. Fails with {@link io.tidemark.raft.UnavailableException}: UNREACHABLE where it certainly didn't leave,
-     * UNKNOWN_OUTCOME where the link broke afterwards.
+     * Sends an encoded {@link io.tidemark.stream.command.StreamRequest} to the node's {@code StreamGroups.handle} and
+     * returns the response. Fails with {@link io.tidemark.raft.UnavailableException}: UNREACHABLE if the request
+     * certainly wasn't sent, UNKNOWN_OUTCOME if the link broke afterwards.
      */
     CompletableFuture<Bytes> call(PeerId node, Bytes request);
 }

@@ -5,14 +5,14 @@ import io.tidemark.stream.model.message.MessageRun;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** How a stream's leader reaches clients, wherever they are connected. The gateway implements it. Any thread. */
+/** Sends messages from a stream's leader to clients on any node. Implemented by the client front end. Thread-safe. */
 public interface Outbox {
     /**
-     * Sends a message to whoever subscribes to {@code to}: the client sees {@code subject} as the message's subject.
+     * Sends a message to the subscribers of {@code to}; the client sees {@code subject} as the message's subject.
      *
-     * @param queue deliver to one member of this queue group (plain subscribers get it too); null for everybody
+     * @param queue deliver to one member of this queue group (plain subscribers get it too); null for all subscribers
      * @param reply empty for none
-     * @return false where nobody listens: nothing was sent
+     * @return false if there is no subscriber, so that nothing was sent
      */
     boolean deliver(
             String account,
@@ -24,8 +24,8 @@ public interface Outbox {
             Bytes payload);
 
     /**
-     * Sends the first messages of the run to the subscribers of {@code to}: as many as need no look at each, perhaps none. The
-     * caller delivers the others one by one.
+     * Sends a prefix of the run to the subscribers of {@code to}: as many messages as need no individual checks,
+     * possibly none. The caller delivers the rest one by one.
      */
     default void deliver(String account, String to, MessageRun run) {
         while (hasInterest(account, to, null) && run.next()) {
@@ -33,30 +33,32 @@ public interface Outbox {
         }
     }
 
-    /** Runs what may deliver many messages: those to one place leave together. */
+    /** Runs a task that may deliver many messages, and batches those with the same destination. */
     default void together(Runnable deliveries) {
         deliveries.run();
     }
 
-    /** True where somebody listens, on any node. {@code queue} null asks for anybody, plain or queue. */
+    /** True if there is a subscriber on any node. If {@code queue} is null, any plain or queue subscriber counts. */
     boolean hasInterest(String account, String subject, @Nullable String queue);
 
-    /** False while the way to somebody who listens to the subject is full: consumers wait with their next message. */
+    /**
+     * False while the path to a subscriber of the subject is congested; consumers then hold back their next message.
+     */
     default boolean hasRoom(String account, String subject) {
         return true;
     }
 
-    /** False where somebody on another node listens to the subject. */
+    /** False if the subject has a subscriber on another node. */
     default boolean staysHere(String account, String subject) {
         return true;
     }
 
-    /** Completes once all that was delivered so far has reached the clients' outputs on that node. */
+    /** Completes once everything delivered so far has reached the clients' output buffers on that node. */
     default CompletableFuture<?> heardBy(String node) {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Publishes an ordinary message: streams may take it too. */
+    /** Publishes an ordinary message, which streams may also capture. */
     void publish(String account, String subject, Bytes headers, Bytes payload);
 
     /** Publishes an ordinary message without headers: advisories, metrics. */
@@ -64,6 +66,9 @@ public interface Outbox {
         publish(account, subject, Bytes.EMPTY, payload);
     }
 
-    /** Calls {@code onChange} (any thread) whenever interest in the literal subject comes or goes; close to end it. */
+    /**
+     * Calls {@code onChange}, on any thread, whenever the literal subject gains or loses interest. Close the result to
+     * stop watching.
+     */
     AutoCloseable watch(String account, String subject, Runnable onChange);
 }

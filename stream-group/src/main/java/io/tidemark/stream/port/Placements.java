@@ -3,11 +3,11 @@ package io.tidemark.stream.port;
 import io.tidemark.raft.PeerId;
 import java.util.List;
 
-/** Where streams are supposed to be, as this node knows. Any thread. */
+/** The desired placement of streams, as far as this node knows. Thread-safe. */
 public interface Placements {
-    /** The stream's replicas; empty where the stream isn't known. */
+    /** The stream's replicas; empty if the stream is unknown. */
     List<PeerId> of(int stream);
 
-    /** True where the stream was known, and is no more. */
+    /** True if the stream once existed and has been deleted. */
     boolean isDeleted(int stream);
 }

@@ -6,18 +6,18 @@ import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamSource;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds streams by their names, for those that copy them. Any thread. */
+/** Opens origin streams by name, for mirrors and sources. Thread-safe. */
 public interface SourceStreams {
-    /** @param account of the stream that copies */
+    /** @param account the account of the copying stream */
     Origin open(String account, StreamConfig copy, StreamSource source);
 
-    /** A stream that another one copies. One read at a time. */
+    /** The origin stream of a mirror or source. One read at a time. */
     @FunctionalInterface
     interface Origin extends AutoCloseable {
         /**
-         * Fails where there is no such stream, or nobody who leads it.
+         * Fails if there is no such stream or it has no leader.
          *
-         * @param selector what lies below its sequence is stored
+         * @param selector also confirms that all messages below its sequence are stored
          */
         CompletableFuture<Page> read(MessageSelector selector);
 
@@ -27,10 +27,10 @@ public interface SourceStreams {
     }
 
     /**
-     * What was read, and of which stream.
+     * A page of messages, and the identity of the stream it was read from.
      *
-     * @param origin tells it from others that had its name before
-     * @param createdAtNanos since the epoch: what a restored stream holds may be older
+     * @param origin distinguishes the stream from earlier ones with the same name
+     * @param createdAtNanos since the epoch; the messages of a restored stream may be older
      */
     record Page(Messages messages, String origin, long createdAtNanos) {}
 }

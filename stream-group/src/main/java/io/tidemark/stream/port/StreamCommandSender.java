@@ -4,11 +4,8 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply;
 import java.util.concurrent.CompletableFuture;
 
-/** Brings one stream's commands to another one, by its name. Any thread. */
+/** Sends commands from one stream to another, addressed by name. Thread-safe. */
 public interface StreamCommandSender {
-    /**
-     * Only for commands that change nothing when they come again. Fails where there is no such stream, or nobody who leads
-     * it.
-     */
+    /** Only for idempotent commands. Fails if there is no such stream or it has no leader. */
     CompletableFuture<StreamReply> propose(String account, String stream, StreamCommand command);
 }

@@ -1,5 +1,5 @@
 /**
- * The interfaces through which streams reach clients, other nodes and the meta group. The gateway and the node
+ * The interfaces through which streams reach clients, other nodes and the meta group. The client front end and the node
  * implement them.
  */
 @NullMarked

@@ -13,15 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stream that leaves its group for one of its own. From the entry that says so on, nothing changes what the old group holds
- * of it, so each replica can hand that on by itself, at its own time: the new group's founders begin alike.
+ * Moves a stream from a shared Raft group to a dedicated one. The {@code Leave} entry freezes the stream's rows in the
+ * old group, so each replica can copy them locally at any time, and all initial members of the new group start with the
+ * same state.
  */
 public final class GroupSplit {
     private static final long MAX_BATCH_BYTES = 4 << 20;
 
     private GroupSplit() {}
 
-    /** Whether the stream has left, as far as these reads know. */
+    /** Whether the stream has left the group, as seen by {@code reads}. */
     public static boolean isDone(Reads reads, int stream) {
         return reads.get(StreamTables.STATE, key(stream)) != null;
     }
@@ -34,10 +35,10 @@ public final class GroupSplit {
     }
 
     /**
-     * Copies all that the old group holds of the stream.
+     * Copies all of the stream's rows from the old group.
      *
-     * @param reads of the old group, in which the stream has left
-     * @return the old log's time when it left
+     * @param reads a view of the old group in which the stream has already left
+     * @return the old group's log time when the stream left
      */
     public static long copy(Reads reads, int stream, StagedRange into) {
         Bytes noted = reads.get(StreamTables.STATE, key(stream));

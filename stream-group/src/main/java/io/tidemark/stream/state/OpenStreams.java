@@ -12,16 +12,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a group that commands have named since its start. A stream is read from the tables when the first one comes,
- * so a start costs nothing for those that are quiet. Their caches of blocks and subjects have one bound together: beyond it,
- * the stream that was used longest ago gives its own up. Owned by the apply thread.
+ * The streams of a group that have received a command since the group started. A stream is loaded from the tables on
+ * its first command, so idle streams cost nothing at startup. The block and subject caches of all streams share one
+ * size limit; above the limit, the least recently used stream drops its caches. Owned by the apply thread.
  */
 final class OpenStreams {
     private final int maxRemoved;
     private final long maxCachedBytes;
     private final Map<Integer, ReplicatedStream> streams = new HashMap<>();
 
-    /** What each stream's caches held after its last command, in the order of these commands. */
+    /** Each stream's cache size in bytes after its last command, least recently used first. */
     private final Map<Integer, Long> cached = new LinkedHashMap<>(16, 0.75f, true);
 
     private long cachedBytes;
@@ -31,7 +31,7 @@ final class OpenStreams {
         this.maxCachedBytes = maxCachedBytes;
     }
 
-    /** Null where the group doesn't know the stream, or it has left. */
+    /** Returns null if the stream is unknown or has left the group. */
     @Nullable
     ReplicatedStream find(int number, Reads reads) {
         ReplicatedStream stream = streams.get(number);
@@ -48,7 +48,7 @@ final class OpenStreams {
         streams.put(number, ReplicatedStream.create(number, maxRemoved, command, batch, effects));
     }
 
-    /** The stream has applied a command. It keeps its caches, which have bounds of their own. */
+    /** Updates the cache accounting after a command. This stream keeps its caches, which have their own limits. */
     void used(int number, ReplicatedStream stream) {
         long bytes = stream.cachedBytes();
         cachedBytes += bytes - Objects.requireNonNullElse(cached.put(number, bytes), 0L);

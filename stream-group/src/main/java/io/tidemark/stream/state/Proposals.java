@@ -16,7 +16,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a log entry of a command, on the leader: adds the time zones that apply will need for it. Any thread; hot path. */
+/**
+ * Builds the log entry for a command on the leader, adding the time zones that are needed to apply the command. Any
+ * thread; hot path.
+ */
 public final class Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
 
@@ -26,7 +29,7 @@ public final class Proposals {
         List<ZoneOffsets> zones = new ArrayList<>();
         for (String name : zoneNames(command)) {
             ZoneOffsets zone = JvmZones.find(name, epochNanos.getAsLong());
-            if (!zone.isKnown() && command instanceof StreamCommand.Free) {
+            if (!zone.isKnown() && command instanceof StreamCommand.Maintain) {
                 LOG.warn(
                         "schedules wait for a leader whose Java knows their time zone stream={} zone={}", stream, name);
             }
@@ -39,13 +42,13 @@ public final class Proposals {
         if (command instanceof StreamCommand.Frame frame && frame.operation() instanceof FrameOperation.Append append) {
             return zoneNames(append.block());
         }
-        if (command instanceof StreamCommand.Place place) {
+        if (command instanceof StreamCommand.AppendAtSequences place) {
             return zoneNames(place.messages());
         }
-        if (command instanceof StreamCommand.Take take) {
+        if (command instanceof StreamCommand.AppendSourced take) {
             return zoneNames(take.messages());
         }
-        return command instanceof StreamCommand.Free free ? free.zones() : List.of();
+        return command instanceof StreamCommand.Maintain free ? free.zones() : List.of();
     }
 
     private static Set<String> zoneNames(MessageBlock messages) {

@@ -12,7 +12,9 @@ import io.tidemark.stream.state.table.Totals;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How much a group's content holds of each stream. It reads few rows, and doesn't expect them to fit each other. */
+/**
+ * Reports how much of each stream a replica holds. Reads only a few rows and tolerates inconsistencies between them.
+ */
 public final class ReplicaExtents {
     private ReplicaExtents() {}
 
@@ -38,7 +40,7 @@ public final class ReplicaExtents {
         return holdings;
     }
 
-    /** Of the first block, which may begin with messages that are gone. */
+    /** The time of the first block, which may start with deleted messages. */
     private static long oldestTimeNanos(Reads content, int stream) {
         Bytes prefix = StreamTables.prefix(stream);
         try (Cursor blocks = content.scan(StreamTables.BLOCK_INFO, prefix, prefix.prefixEnd())) {

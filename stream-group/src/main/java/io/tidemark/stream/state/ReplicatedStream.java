@@ -7,26 +7,26 @@ import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamCommand.AppendAtSequences;
+import io.tidemark.stream.command.StreamCommand.AppendSourced;
 import io.tidemark.stream.command.StreamCommand.Configure;
+import io.tidemark.stream.command.StreamCommand.DeadLettersForwarded;
 import io.tidemark.stream.command.StreamCommand.Frame;
-import io.tidemark.stream.command.StreamCommand.Free;
-import io.tidemark.stream.command.StreamCommand.HandedOn;
+import io.tidemark.stream.command.StreamCommand.Maintain;
 import io.tidemark.stream.command.StreamCommand.MarkInactive;
-import io.tidemark.stream.command.StreamCommand.Place;
 import io.tidemark.stream.command.StreamCommand.PutConsumer;
-import io.tidemark.stream.command.StreamCommand.Receive;
+import io.tidemark.stream.command.StreamCommand.ReceiveDeadLetters;
 import io.tidemark.stream.command.StreamCommand.RecordProgress;
 import io.tidemark.stream.command.StreamCommand.RemoveConsumer;
 import io.tidemark.stream.command.StreamCommand.RemoveExpired;
 import io.tidemark.stream.command.StreamCommand.ResetConsumer;
-import io.tidemark.stream.command.StreamCommand.Take;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.StreamConfig;
@@ -62,7 +62,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of a group: dispatches its commands. What it holds in memory are caches over its tables. */
+/** Applies the commands of one stream in a group. All in-memory state is a cache of the stream's tables. */
 final class ReplicatedStream {
     private static final int FREED_DEDUP_ROWS = 1000;
 
@@ -79,7 +79,7 @@ final class ReplicatedStream {
         proposers = new Proposers(stream);
     }
 
-    /** Null where the tables hold no such stream. */
+    /** Returns null if the tables have no such stream. */
     static @Nullable ReplicatedStream open(int stream, int maxRemoved, Reads reads) {
         Configure configured = StreamTables.configured(reads, stream);
         if (configured == null) {
@@ -110,19 +110,21 @@ final class ReplicatedStream {
         return created;
     }
 
-    /** None of an entry's commands can be applied: no other one is from here on, see {@link StreamHalt}. */
-    void stop(Position position, long metaRevision, RuntimeException cause, ApplyVersion rules, WriteBatch batch) {
-        StreamHalt made = StreamHalt.at(position, Math.max(metaRevision, content.totals.metaRevision), cause, rules);
+    /** Halts the stream because an entry cannot be applied. Later commands are refused, see {@link StreamHalt}. */
+    void stop(
+            Position position, long metaRevision, RuntimeException cause, ApplyVersion applyVersion, WriteBatch batch) {
+        StreamHalt made =
+                StreamHalt.at(position, Math.max(metaRevision, content.totals.metaRevision), cause, applyVersion);
         made.write(batch, stream);
         stop = made;
     }
 
-    /** About how much memory {@link #dropCaches} gives back. */
+    /** The approximate memory that {@link #dropCaches} would free. */
     long cachedBytes() {
         return content.blocks.cachedBytes() + content.subjects.cachedBytes();
     }
 
-    /** Forgets the blocks and subjects that were used last. Called between two commands. */
+    /** Clears the block and subject caches. Called between commands. */
     void dropCaches() {
         content.blocks.dropCache();
         content.subjects.dropCache();
@@ -130,14 +132,14 @@ final class ReplicatedStream {
 
     StreamReply apply(Position position, StreamEntry entry, WriteBatch batch, List<StreamEffect> effects) {
         StreamCommand command = entry.command();
-        content.rules = entry.rules();
+        content.applyVersion = entry.rules();
         content.zones = new EntryZones(entry.zones(), entry.rules());
         content.subjectsToSearch =
-                content.follows(ApplyVersion.FORMAT_7) ? PublishValidator.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
+                content.appliesAtLeast(ApplyVersion.FORMAT_7) ? PublishValidator.MAX_SEARCHED_SUBJECTS : Long.MAX_VALUE;
         StreamHalt stopped = stop;
         if (stopped != null
                 && !stopped.isEndedBy(command)
-                && !(content.follows(ApplyVersion.FORMAT_7) && stopped.isOfAFixedDefect(content.config))) {
+                && !(content.appliesAtLeast(ApplyVersion.FORMAT_7) && stopped.isOfAFixedDefect(content.config))) {
             return refuse(position, command, stopped.rejected(), batch);
         }
         if (stopped != null) {
@@ -151,18 +153,18 @@ final class ReplicatedStream {
             case PUT_CONSUMER -> putConsumer(position, (PutConsumer) command, batch, effects);
             case REMOVE_CONSUMER -> removeConsumer(position, (RemoveConsumer) command, batch, effects);
             case REMOVE_EXPIRED -> removeExpired(position, (RemoveExpired) command, batch, effects);
-            case FREE -> free(position, (Free) command, batch, effects);
-            case PLACE -> place(position, (Place) command, batch, effects);
-            case TAKE -> take(position, (Take) command, batch, effects);
-            case RECEIVE -> receive(position, (Receive) command, batch, effects);
-            case HANDED_ON -> handedOn((HandedOn) command, batch);
+            case FREE -> free(position, (Maintain) command, batch, effects);
+            case PLACE -> place(position, (AppendAtSequences) command, batch, effects);
+            case TAKE -> take(position, (AppendSourced) command, batch, effects);
+            case RECEIVE -> receive(position, (ReceiveDeadLetters) command, batch, effects);
+            case HANDED_ON -> handedOn((DeadLettersForwarded) command, batch);
             case RESET_CONSUMER -> resetConsumer(position, (ResetConsumer) command, batch, effects);
             case MARK_INACTIVE -> content.consumers.markInactive((MarkInactive) command, batch, effects);
             case LEAVE, DROP ->
                 throw new IllegalArgumentException(command.kind() + " is the group's, not the stream's");
         };
         if (BlockCompaction.isNeeded(content) || content.totals.mayOverlap()) {
-            effects.add(new StreamEffect.FreeNeeded(stream));
+            effects.add(new StreamEffect.MaintenanceNeeded(stream));
         }
         return reply;
     }
@@ -187,7 +189,7 @@ final class ReplicatedStream {
         }
         FrameOutcome outcome = operate(position, frame.operation(), batch, effects);
         if (proposers.applied(position, frame, outcome, batch)) {
-            effects.add(new StreamEffect.FreeNeeded(stream));
+            effects.add(new StreamEffect.MaintenanceNeeded(stream));
         }
         return new StreamReply.FrameApplied(frame.number(), outcome);
     }
@@ -214,16 +216,17 @@ final class ReplicatedStream {
         return new FrameOutcome.Declined(((FrameOperation.Nothing) operation).reason());
     }
 
-    private StreamReply place(Position position, Place command, WriteBatch batch, List<StreamEffect> effects) {
+    private StreamReply place(
+            Position position, AppendAtSequences command, WriteBatch batch, List<StreamEffect> effects) {
         return reply(new Appender(content, position, command.messages(), batch, effects)
                 .place(command.places(), command.lastSequence(), command.heedsLimits()));
     }
 
-    private StreamReply take(Position position, Take command, WriteBatch batch, List<StreamEffect> effects) {
+    private StreamReply take(Position position, AppendSourced command, WriteBatch batch, List<StreamEffect> effects) {
         if (SourcePositions.read(batch, stream, command.source(), command.origin()) != command.previous()) {
             return new StreamReply.Done();
         }
-        Exceptional refused =
+        MessageOutcome refused =
                 new Appender(content, position, command.messages(), batch, effects).appendTaken(command.heedsLimits());
         long last = refused == null
                 ? command.lastSequence()
@@ -232,20 +235,21 @@ final class ReplicatedStream {
         return reply(refused);
     }
 
-    /** The sequence that a copied message had in its origin. */
+    /** The sequence that a copied message had in its source stream. */
     private static long sequenceThere(MessageBlock messages, int index) {
         String mark = HeaderBlock.value(messages.walkTo(index).headers(), SourceHeader.HEADER);
         return SourceHeader.parse(String.valueOf(mark)).orElseThrow().sequence();
     }
 
-    private static StreamReply reply(@Nullable Exceptional refused) {
-        return refused instanceof Exceptional.NotStored notStored
+    private static StreamReply reply(@Nullable MessageOutcome refused) {
+        return refused instanceof MessageOutcome.NotStored notStored
                 ? new StreamReply.Refused(notStored.reason())
                 : new StreamReply.Done();
     }
 
-    /** Dead letters of other streams' consumers: those that are new here are stored. */
-    private StreamReply receive(Position position, Receive command, WriteBatch batch, List<StreamEffect> effects) {
+    /** Stores dead letters from another stream's consumers, skipping those already received. */
+    private StreamReply receive(
+            Position position, ReceiveDeadLetters command, WriteBatch batch, List<StreamEffect> effects) {
         if (content.config.permissions().sealed() || content.config.origins().mirror() != null) {
             return new StreamReply.Refused(JetStreamApiError.STREAM_INVALID_CONFIG.with(
                     "stream " + content.config.name() + " is sealed or a mirror, and takes no dead letters"));
@@ -275,7 +279,7 @@ final class ReplicatedStream {
         return new StreamReply.Done();
     }
 
-    private StreamReply handedOn(HandedOn command, WriteBatch batch) {
+    private StreamReply handedOn(DeadLettersForwarded command, WriteBatch batch) {
         if (command.isRefused()) {
             DeadLetters.putBehind(batch, stream, command.target(), command.lastNumber());
         } else {
@@ -329,17 +333,17 @@ final class ReplicatedStream {
 
     private StreamReply recordProgress(
             Position position, RecordProgress command, WriteBatch batch, List<StreamEffect> effects) {
-        ProgressValidator validate = new ProgressValidator(content, position, batch, effects);
-        StreamReply reply = validate.record(command);
-        List<Long> settled = validate.settled();
+        ProgressValidator validator = new ProgressValidator(content, position, batch, effects);
+        StreamReply reply = validator.record(command);
+        List<Long> settled = validator.settled();
         if (content.config.retention() == Retention.INTEREST && settled.size() > content.maxRemoved) {
             new IncrementalRemoval(content, position, batch, effects)
-                    .dropUnneeded(Collections.min(settled), validate.settledEnd());
+                    .dropUnneeded(Collections.min(settled), validator.settledEnd());
         } else if (content.config.retention() != Retention.LIMITS && !settled.isEmpty()) {
             Removal removal = new Removal(content, position, batch, effects);
-            // A work queue's message has one consumer, unless streams copy it.
+            // A work queue message has only one consumer, unless other streams mirror or source the queue.
             boolean isShared = content.config.retention() == Retention.INTEREST
-                    || content.follows(ApplyVersion.FORMAT_6) && content.consumers.hasSourcing();
+                    || content.appliesAtLeast(ApplyVersion.FORMAT_6) && content.consumers.hasSourcing();
             for (long sequence : settled) {
                 if (!isShared || isSettled(sequence, batch)) {
                     removal.mark(sequence);
@@ -382,7 +386,7 @@ final class ReplicatedStream {
         return new StreamReply.Done();
     }
 
-    /** The row names no rules: it is the same whichever build writes it. */
+    /** The row carries no apply version, so every build writes the same bytes. */
     private void writeConfig(Configure command, WriteBatch batch, List<StreamEffect> effects) {
         batch.put(
                 StreamTables.STATE,
@@ -391,7 +395,7 @@ final class ReplicatedStream {
         effects.add(new StreamEffect.Configured(stream));
     }
 
-    /** Removes what a new config has no room for. */
+    /** Removes the messages that the new config's limits or retention policy no longer allow. */
     private void shrink(Position position, StreamConfig before, WriteBatch batch, List<StreamEffect> effects) {
         long perSubject = content.config.limits().maxMessagesPerSubject();
         long perSubjectBefore = before.limits().maxMessagesPerSubject();
@@ -452,7 +456,7 @@ final class ReplicatedStream {
                 "revision " + metaRevision + " is older than " + content.totals.metaRevision));
     }
 
-    /** The cutoff was taken under a config that may have changed since: the log's time and config decide. */
+    /** The config may have changed since the cutoff was computed, so the log time and current config cap the cutoff. */
     private StreamReply removeExpired(
             Position position, RemoveExpired command, WriteBatch batch, List<StreamEffect> effects) {
         long maxAge = content.config.limits().maxAgeNanos();
@@ -471,13 +475,13 @@ final class ReplicatedStream {
             content.totals.write(batch, stream);
         }
         if (more) {
-            effects.add(new StreamEffect.FreeNeeded(stream));
+            effects.add(new StreamEffect.MaintenanceNeeded(stream));
         }
     }
 
-    private StreamReply free(Position position, Free command, WriteBatch batch, List<StreamEffect> effects) {
+    private StreamReply free(Position position, Maintain command, WriteBatch batch, List<StreamEffect> effects) {
         int limit = Math.min(command.limit(), content.maxRemoved);
-        if (content.totals.mayOverlap() && content.follows(ApplyVersion.FORMAT_6)) {
+        if (content.totals.mayOverlap() && content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             content.totals.alignUpgrade();
             new BlockOverlapRepair(content, position, batch).proceed(limit);
             new IndexSweep(content, batch, effects).beginRepair();
@@ -489,7 +493,7 @@ final class ReplicatedStream {
         }
         new IncrementalRemoval(content, position, batch, effects).proceed(limit);
         new DueWork(content, position, batch, effects)
-                .run(limit, content.follows(ApplyVersion.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
+                .run(limit, content.appliesAtLeast(ApplyVersion.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
         new PrefixTruncation(content, position, batch, effects).beyondLimits();
         Eviction.evict(content, position, batch, effects, limit);
         new IndexSweep(content, batch, effects).proceed(limit);
@@ -497,7 +501,7 @@ final class ReplicatedStream {
             new BlockCompaction(content, position, batch).proceed(limit);
         }
         content.dedup.expire(batch, position.timeNanos(), content.config.duplicateWindowNanos(), FREED_DEDUP_ROWS);
-        proposers.close(position, batch);
+        proposers.removeExpired(position, batch);
         return new StreamReply.Done();
     }
 }

@@ -28,11 +28,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of one group: finds the stream that a command names and lets it apply the command. */
+/** The Raft state machine of a stream group: dispatches each command to the stream that the entry names. */
 public final class StreamStateMachine implements ReplicatedStateMachine<StreamEntry, StreamReply, StreamEffect> {
     private static final int MAX_REMOVED = 10_000;
 
-    /** One group's caches may take the heap's size divided by this: an eighth of it for the usual sixteen groups. */
+    /**
+     * One group's caches may use the maximum heap size divided by this value. The usual 16 groups then use an eighth of
+     * the heap.
+     */
     private static final int HEAP_SHARE = 128;
 
     private final OpenStreams streams;
@@ -42,7 +45,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
         this(MAX_REMOVED);
     }
 
-    /** @param maxRemoved how many messages one command removes; the same on all replicas */
+    /** @param maxRemoved the maximum number of messages that one command removes; must be equal on all replicas */
     public StreamStateMachine(int maxRemoved) {
         streams = new OpenStreams(maxRemoved, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
@@ -75,11 +78,14 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
     }
 
     @Override
-    public Map<Integer, ReplicaExtent> holdings(Reads content) {
+    public Map<Integer, ReplicaExtent> extents(Reads content) {
         return ReplicaExtents.of(content);
     }
 
-    /** Stops the streams whose commands can't be applied, on all replicas alike; the others' are applied. */
+    /**
+     * Halts the streams whose commands cannot be applied, identically on all replicas. Commands of other streams are
+     * applied normally.
+     */
     @Override
     public List<Outcome<StreamReply, StreamEffect>> refuse(
             Position position, List<StreamEntry> entries, RuntimeException cause, WriteBatch batch) {
@@ -98,7 +104,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
                 .toList();
     }
 
-    /** What the commands of each stream throw where they are applied without the others'; leaves no traces. */
+    /** Applies each stream's commands in isolation and collects the exceptions by stream. Changes no state. */
     private Map<Integer, RuntimeException> causes(
             Position position, List<StreamEntry> entries, RuntimeException cause) {
         GroupStore content = Objects.requireNonNull(store);
@@ -146,7 +152,7 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
         if (stream == null && GroupSplit.isDone(batch, number)) {
             return command instanceof Leave ? new StreamReply.Done() : new StreamReply.Left();
         }
-        if (command instanceof Leave) { // also one that was never configured here: its own group does that
+        if (command instanceof Leave) { // even if never configured here: the new group will configure the stream
             return leave(position, number, batch, effects);
         }
         if (stream != null) {

@@ -12,8 +12,8 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.ConsumerProgress.Delivery;
 import io.tidemark.stream.command.ConsumerProgress.Settlement;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest.Ack;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dgolden.rewrite=true} writes the file anew: only for what no log holds yet. */
+/**
+ * Checks the encodings against a golden file. {@code -Dgolden.rewrite=true} regenerates the file; use it only for
+ * encodings that no log holds yet.
+ */
 final class StreamCodecGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/stream-codec.txt");
     private static final MessageBlock BLOCK = new MessageBlock.Builder(64)
@@ -44,7 +47,7 @@ final class StreamCodecGoldenTest {
             .at(-5)
             .build();
     private static final PullSpec PULL =
-            new PullSpec(10, 5, true, 100, 7, new StreamRequest.Claim("g", 2, 3, 4, "id", true), "bad");
+            new PullSpec(10, 5, true, 100, 7, new StreamRequest.PriorityFields("g", 2, 3, 4, "id", true), "bad");
     private static final PeerId PEER = new PeerId("n1", "0000000a");
     private static final GroupStatus GROUP = new GroupStatus(
             new Leadership(Leadership.Role.LEADER, 3, PEER),
@@ -78,27 +81,28 @@ final class StreamCodecGoldenTest {
             new StreamCommand.PutConsumer("c", SampleConfigs.CONSUMER, 5, 6),
             new StreamCommand.RemoveConsumer("c", 6),
             new StreamCommand.RemoveExpired(77),
-            new StreamCommand.Free(10),
+            new StreamCommand.Maintain(10),
             new StreamCommand.MarkInactive("c"),
             frame(new FrameOperation.ResetConsumer("c", 5, false)),
             new StreamCommand.RecordProgress(
                     List.of(new ConsumerProgress("c1", List.of(), List.of(new Delivery(7, 8, 1))))),
-            new StreamCommand.Place(TIMED_BLOCK, List.of(new SequenceRange(5, 5), new SequenceRange(8, 8)), 11),
+            new StreamCommand.AppendAtSequences(
+                    TIMED_BLOCK, List.of(new SequenceRange(5, 5), new SequenceRange(8, 8)), 11),
             frame(new FrameOperation.Purge("a.*", 5, 6, true, "a.b")),
             new StreamCommand.ResetConsumer("c", 5, 6),
             frame(new FrameOperation.Append(BLOCK)),
             new StreamCommand.RecordProgress(
                     List.of(new ConsumerProgress("c1", List.of(Settlement.terminate(2, "bad")), List.of()))),
-            new StreamCommand.Receive("id", List.of(new SequenceRange(5, 5)), BLOCK),
-            new StreamCommand.HandedOn("DEAD", 5, false),
+            new StreamCommand.ReceiveDeadLetters("id", List.of(new SequenceRange(5, 5)), BLOCK),
+            new StreamCommand.DeadLettersForwarded("DEAD", 5, false),
             frame(new FrameOperation.ResetConsumer("c", 5)),
             new StreamCommand.RecordProgress(List.of(
                     new ConsumerProgress("c1", List.of(new Settlement(Settlement.Kind.SET_ASIDE, 7, 0)), List.of()))),
             new StreamCommand.Drop(6),
             new StreamCommand.Leave(),
-            new StreamCommand.Place(TIMED_BLOCK, List.of(new SequenceRange(5, 6)), 0, true),
-            new StreamCommand.Take("O a", 3, BLOCK, 5, "origin", true),
-            new StreamCommand.HandedOn("DEAD", 5, true));
+            new StreamCommand.AppendAtSequences(TIMED_BLOCK, List.of(new SequenceRange(5, 6)), 0, true),
+            new StreamCommand.AppendSourced("O a", 3, BLOCK, 5, "origin", true),
+            new StreamCommand.DeadLettersForwarded("DEAD", 5, true));
 
     private static final List<StreamReply> REPLIES = List.of(
             new StreamReply.Done(),
@@ -109,18 +113,18 @@ final class StreamCodecGoldenTest {
                             5,
                             6,
                             List.of(
-                                    new Exceptional.Duplicate(0, 4),
-                                    new Exceptional.NotStored(2, JetStreamApiError.WRONG_LAST_SEQUENCE.with("9")),
-                                    new Exceptional.NotMine(3)))),
+                                    new MessageOutcome.Duplicate(0, 4),
+                                    new MessageOutcome.NotStored(2, JetStreamApiError.WRONG_LAST_SEQUENCE.with("9")),
+                                    new MessageOutcome.NotMine(3)))),
             new StreamReply.FrameApplied(
                     3,
                     new FrameOutcome.Appended(
                             5,
                             1,
                             List.of(
-                                    new Exceptional.Counted(0, "-12"),
-                                    new Exceptional.Staged(1),
-                                    new Exceptional.Committed(2, "batch", 7, 12)))),
+                                    new MessageOutcome.Counted(0, "-12"),
+                                    new MessageOutcome.Staged(1),
+                                    new MessageOutcome.Committed(2, "batch", 7, 12)))),
             new StreamReply.FrameApplied(4, new FrameOutcome.Purged(5)),
             new StreamReply.FrameApplied(4, new FrameOutcome.Purged(0)),
             new StreamReply.FrameApplied(5, new FrameOutcome.Deleted()),
@@ -150,8 +154,8 @@ final class StreamCodecGoldenTest {
             new StreamRequest.Pull(7, "c", "inbox", PULL),
             new StreamRequest.FlowControl(7, "c", "fc", 0, 0),
             new StreamRequest.Unpin(7, "c", "g"),
-            new StreamRequest.Borrow(7, "c", "n2"),
-            new StreamRequest.GiveBack(7, "c", -3, 4, 5),
+            new StreamRequest.AcquireLease(7, "c", "n2"),
+            new StreamRequest.ReturnLease(7, "c", -3, 4, 5),
             new StreamRequest.DescribeStream(7, 3, true, "", 4),
             new StreamRequest.DescribeStream(7, 3, false, null, 0),
             new StreamRequest.DescribeConsumers(7, 3, List.of("a", "b")),
@@ -225,9 +229,9 @@ final class StreamCodecGoldenTest {
             assertThat(read.stream()).isEqualTo(7);
             assertThat(read.encode()).isEqualTo(entry.encode());
             if (!(command instanceof StreamCommand.Frame
-                    || command instanceof StreamCommand.Place
-                    || command instanceof StreamCommand.Take
-                    || command instanceof StreamCommand.Receive)) {
+                    || command instanceof StreamCommand.AppendAtSequences
+                    || command instanceof StreamCommand.AppendSourced
+                    || command instanceof StreamCommand.ReceiveDeadLetters)) {
                 assertThat(read).isEqualTo(entry);
             }
         }
@@ -269,8 +273,8 @@ final class StreamCodecGoldenTest {
     }
 
     @Test
-    void anEntryNamesItsRules() {
-        assertThat(hex(new StreamEntry(7, new StreamCommand.Free(10), ApplyVersion.FORMAT_6).encode()))
+    void anEntryCarriesItsApplyVersion() {
+        assertThat(hex(new StreamEntry(7, new StreamCommand.Maintain(10), ApplyVersion.FORMAT_6).encode()))
                 .isEqualTo("3a02080aa00607a80601");
     }
 }

@@ -1,4 +1,4 @@
-/** Tests of the bytes of commands and calls. */
+/** Tests of the encoding of commands, requests and responses. */
 @NullMarked
 package io.tidemark.stream.command;
 

@@ -20,7 +20,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random clients of one consumer, beside a naive picture of what was acked and what is there. */
+/**
+ * Runs random clients against one consumer, and compares it with a naive model of the acked and the stored messages.
+ */
 final class ConsumerModelTest {
     private static final int STEPS = 120;
     private static final String[] SUBJECTS = {"s.a", "s.b", "s.c"};
@@ -33,13 +35,13 @@ final class ConsumerModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {21, 22, 23, 24, 25, 26})
-    void acksOfAllBelowAgreeWithANaiveModel(long seed) {
+    void ackAllAgreesWithANaiveModel(long seed) {
         new Run(seed, AckPolicy.ALL, Retention.LIMITS).play();
     }
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {31, 32, 33, 34, 35, 36})
-    void aWorkQueueHoldsExactlyWhatIsNotAcked(long seed) {
+    void aWorkQueueHoldsExactlyTheUnackedMessages(long seed) {
         new Run(seed, AckPolicy.EXPLICIT, Retention.WORK_QUEUE).play();
     }
 
@@ -159,7 +161,7 @@ final class ConsumerModelTest {
             assertThat(stream.stored()).containsExactlyElementsOf(live.keySet());
         }
 
-        /** A consumer that has messages, capacity and a listener always delivers. */
+        /** A consumer that has messages, capacity and a subscriber always delivers. */
         private void drain() {
             for (int round = 0; round < 200 && (stream.status("c").numPending() > 0 || !pending.isEmpty()); round++) {
                 stream.pull("c", "inbox", 8);

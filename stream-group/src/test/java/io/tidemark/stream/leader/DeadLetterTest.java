@@ -22,11 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a consumer gives up arrives in the stream that its metadata names, once. */
+/**
+ * A message that a consumer gives up on arrives exactly once in the dead-letter stream named in the consumer's
+ * metadata.
+ */
 final class DeadLetterTest {
     private LeaderHarness dead = new LeaderHarness(TestConfigs.stream(Retention.LIMITS));
     private final List<StreamCommand> sent = new ArrayList<>();
-    /** What becomes of a command on its way to the other stream, or of the answer. */
+    /** The fate of a command sent to the other stream, or of its reply. */
     private Fate fate = Fate.ARRIVES;
 
     private enum Fate {
@@ -82,7 +85,7 @@ final class DeadLetterTest {
 
     @ParameterizedTest
     @EnumSource(Retention.class)
-    void whatWasDeliveredOftenEnoughArrivesWithItsStory(Retention retention) {
+    void aMessageThatReachedMaxDeliverArrivesWithItsHistory(Retention retention) {
         LeaderHarness source = source(retention).consumer(worker().maxDeliver(2).build());
         source.publish("s.a", "s.b");
 
@@ -99,7 +102,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void whatIsTerminatedArrivesWithTheReason() {
+    void aTerminatedMessageArrivesWithTheReason() {
         LeaderHarness source = source(Retention.LIMITS).consumer(worker().build());
         source.publish("s.a");
         source.pull("worker", "in", 1);
@@ -111,7 +114,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void itArrivesOnceHoweverOftenItIsSent() {
+    void aDeadLetterArrivesOnceHoweverOftenItIsSent() {
         LeaderHarness source = source(Retention.WORK_QUEUE).consumer(worker().build());
         source.publish("s.a", "s.b", "s.c");
         source.pull("worker", "in", 3);
@@ -136,7 +139,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void itWaitsForRoomInAStreamThatRefuses() {
+    void aDeadLetterWaitsForRoomInAFullStream() {
         dead = new LeaderHarness(
                 TestConfigs.stream(Retention.LIMITS, new StreamLimits(-1, 2, -1, 0, -1, -1, Discard.NEW, false)));
         LeaderHarness source = source(Retention.LIMITS).consumer(worker().build());
@@ -158,7 +161,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void oneThatIsRefusedHoldsUpNoOther() {
+    void aRejectedDeadLetterDoesNotBlockOthers() {
         StreamLimits onePerSubject = new StreamLimits(-1, -1, -1, 0, 1, -1, Discard.NEW, true);
         dead = new LeaderHarness(TestConfigs.stream(Retention.LIMITS, onePerSubject));
         LeaderHarness source = source(Retention.WORK_QUEUE).consumer(worker().build());
@@ -181,7 +184,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void itWaitsForAStreamThatIsAwayWhateverBecomesOfTheMessage() {
+    void aDeadLetterWaitsForAnUnavailableStreamEvenIfTheMessageIsRemoved() {
         LeaderHarness source = source(Retention.WORK_QUEUE).consumer(worker().build());
         source.publish("s.a");
         source.pull("worker", "in", 1);
@@ -203,7 +206,7 @@ final class DeadLetterTest {
     }
 
     @Test
-    void manyConsumersBuryAFewAtATime() {
+    void manyConsumersRecordOnlyAFewDeadLettersPerEntry() {
         LeaderHarness source = source(Retention.LIMITS);
         source.publish("s.a");
         for (int i = 0; i < 40; i++) {

@@ -13,7 +13,7 @@ import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A push consumer whose client acks by answering to flow control. */
+/** Tests a push consumer whose client acks by responding to flow control requests. */
 final class FlowAcksTest {
     private static LeaderHarness stream(Retention retention, int maxAckPending, String... filter) {
         return new LeaderHarness(TestConfigs.stream(retention))
@@ -25,7 +25,7 @@ final class FlowAcksTest {
                         .build());
     }
 
-    /** The flow control request among what was sent. */
+    /** The flow control request among the sent messages. */
     private static String asked(LeaderHarness stream) {
         List<String> asked = stream.outbox.take().stream()
                 .filter(sent -> sent.headers().contains("FlowControl Request"))
@@ -36,7 +36,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void theAnswerSettlesWhatItSays() {
+    void aResponseAcksUpToTheReportedPosition() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.publish("s.a", "s.a", "s.a");
         stream.pass(SECOND);
@@ -50,7 +50,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void whatIsSettledHasATimeBeforeItIsRecorded() {
+    void theAckFloorHasATimestampBeforeItIsRecorded() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.publish("s.a");
         stream.pass(SECOND);
@@ -63,7 +63,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void anAnswerThatSaysNothingSettlesNothing() {
+    void aResponseWithoutAPositionAcksNothing() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.publish("s.a");
         stream.pass(SECOND);
@@ -74,7 +74,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void nothingMoreIsSentThanMayBeUnacked() {
+    void noMoreThanMaxAckPendingIsSent() {
         LeaderHarness stream = stream(Retention.LIMITS, 2);
         stream.publish("s.a", "s.a", "s.a", "s.a", "s.a");
 
@@ -86,7 +86,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void heartbeatsAskAgainWhereTheAnswerWasLost() {
+    void heartbeatsRepeatTheRequestIfTheResponseWasLost() {
         LeaderHarness stream = stream(Retention.LIMITS, 2);
         stream.publish("s.a", "s.a", "s.a");
         String lost = asked(stream);
@@ -103,7 +103,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void aWorkQueueForgetsWhatWasSettledAndNothingOfOthers() {
+    void aWorkQueueRemovesOnlyThisConsumersAckedMessages() {
         LeaderHarness stream = stream(Retention.WORK_QUEUE, 100, "s.a");
         stream.publish("s.a", "s.b", "s.a", "s.b", "s.a");
         stream.pass(SECOND);
@@ -115,7 +115,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void aRestoredConsumerGoesOnCounting() {
+    void aRestoredConsumerContinuesItsSequence() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.group.propose(new StreamEntry(LeaderHarness.STREAM, new StreamCommand.ResetConsumer("p", 2, 7)));
         stream.settle();
@@ -133,12 +133,12 @@ final class FlowAcksTest {
     }
 
     @Test
-    void anAnswerFromBeforeAResetSettlesNothing() {
+    void aResponseFromBeforeAResetAcksNothing() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.publish("s.a", "s.a", "s.a", "s.a", "s.a", "s.a");
         stream.pass(SECOND);
 
-        stream.operate(new FrameOperation.ResetConsumer("p", 4)); // in the log before the answer
+        stream.operate(new FrameOperation.ResetConsumer("p", 4)); // in the log before the response
         stream.leader().flowControl(new FlowControl(LeaderHarness.STREAM, "p", asked(stream), 5, 5), stream.nowNanos);
         stream.run();
         stream.group.applyNext(1);
@@ -150,7 +150,7 @@ final class FlowAcksTest {
     }
 
     @Test
-    void theNextLeaderKnowsWhatWasSettled() {
+    void theNextLeaderKnowsTheAckFloor() {
         LeaderHarness stream = stream(Retention.LIMITS, 100);
         stream.publish("s.a", "s.a", "s.a");
         stream.pass(SECOND);

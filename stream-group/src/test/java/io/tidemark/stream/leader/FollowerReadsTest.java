@@ -8,9 +8,9 @@ import io.tidemark.storage.View;
 import io.tidemark.stream.FollowerReads;
 import io.tidemark.stream.GroupRuntime;
 import io.tidemark.stream.command.StreamRequest;
-import io.tidemark.stream.command.StreamRequest.Borrow;
-import io.tidemark.stream.command.StreamRequest.GiveBack;
+import io.tidemark.stream.command.StreamRequest.AcquireLease;
 import io.tidemark.stream.command.StreamRequest.Pull;
+import io.tidemark.stream.command.StreamRequest.ReturnLease;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.leader.delivery.LeasedConsumer;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
@@ -26,9 +26,12 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The follower's side of a loan, against a leader that the test plays. Its replica holds 250 messages; no timer fires. */
+/**
+ * Tests the follower's side of a lease against a fake leader. The follower's replica holds 250 messages; no timer
+ * fires.
+ */
 final class FollowerReadsTest {
-    private static final Borrow BORROW = new Borrow(STREAM, "c", "here");
+    private static final AcquireLease BORROW = new AcquireLease(STREAM, "c", "here");
 
     /** The leader has far more messages than the replica. */
     private static final StreamResponse LEASED = new StreamResponse.Leased(
@@ -66,7 +69,7 @@ final class FollowerReadsTest {
     }
 
     @Test
-    void pullsWaitForTheLeaseAndWhatTheReplicaLacksGoesToTheLeaderBehindItsEnd() {
+    void pullsWaitForTheLeaseAndTheRestGoesToTheLeaderAfterItIsReturned() {
         offer();
         List<CompletableFuture<StreamResponse>> pulls = List.of(pull(), pull(), pull(), pull());
         assertThat(replica.taken()).isEmpty();
@@ -74,21 +77,21 @@ final class FollowerReadsTest {
         answer(BORROW, LEASED);
 
         assertThat(replica.taken()).hasSize(250).endsWith("inbox: s.a#250 x1");
-        answer(new GiveBack(STREAM, "c", 9, 250, 250), new StreamResponse.Accepted());
+        answer(new ReturnLease(STREAM, "c", 9, 250, 250), new StreamResponse.Accepted());
         answer(pullOf(50), new StreamResponse.Accepted());
         answer(pullOf(100), new StreamResponse.Accepted());
         assertThat(pulls).allMatch(CompletableFuture::isDone);
     }
 
     @Test
-    void aLeaseWhoseTimeIsOverIsNotUsed() {
-        borrow();
+    void anExpiredLeaseIsNotUsed() {
+        acquireLease();
 
         replica.nowNanos += LeasedConsumer.SERVED_NANOS;
         pull();
 
         assertThat(replica.taken()).hasSize(100);
-        assertThat(requests()).containsExactly(new GiveBack(STREAM, "c", 9, 100, 100), pullOf(100));
+        assertThat(requests()).containsExactly(new ReturnLease(STREAM, "c", 9, 100, 100), pullOf(100));
     }
 
     @Test
@@ -114,13 +117,13 @@ final class FollowerReadsTest {
             throw new IllegalStateException("the group has stopped");
         });
 
-        borrow();
+        acquireLease();
 
-        assertThat(requests()).containsExactly(new GiveBack(STREAM, "c", 9, 0, 0), pullOf(100));
+        assertThat(requests()).containsExactly(new ReturnLease(STREAM, "c", 9, 0, 0), pullOf(100));
     }
 
     @Test
-    void aNodeWithoutAReplicaDoesNotBorrow() {
+    void aNodeWithoutAReplicaRequestsNoLease() {
         followed = Optional.empty();
 
         offer();
@@ -130,12 +133,12 @@ final class FollowerReadsTest {
     }
 
     @Test
-    void aNodeThatLeavesWaitsUntilTheLeaderKnowsHowFarItIs() {
-        borrow();
+    void aStoppingNodeWaitsUntilTheLeaderKnowsItsPosition() {
+        acquireLease();
 
         CompletableFuture<?> left = followerReads.leave(Duration.ofMinutes(5));
         assertThat(left).isNotDone();
-        answer(new GiveBack(STREAM, "c", 9, 100, 100), new StreamResponse.Accepted());
+        answer(new ReturnLease(STREAM, "c", 9, 100, 100), new StreamResponse.Accepted());
         assertThat(left).isDone();
 
         offer();
@@ -143,7 +146,7 @@ final class FollowerReadsTest {
         assertThat(requests()).containsExactly(pullOf(100));
     }
 
-    private void borrow() {
+    private void acquireLease() {
         offer();
         pull();
         answer(BORROW, LEASED);

@@ -6,11 +6,11 @@ import io.tidemark.stream.model.config.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 
-/** What tests of the runtime share with those of the leader. */
+/** Fixtures shared by the runtime tests and the leader tests. */
 public final class LeaderFixtures {
     private LeaderFixtures() {}
 
-    /** A stream named S of everything under {@code s}. */
+    /** A stream named S that captures all subjects under {@code s}. */
     public static StreamConfig stream() {
         return TestConfigs.stream(StreamConfig.Retention.LIMITS);
     }

@@ -48,13 +48,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One stream in a group of one, its leader, and a clock that stands until it is moved. */
+/** One stream in a single-member group, its leader, and a clock that the test advances. */
 public final class LeaderHarness {
     public static final int STREAM = 7;
     public static final long SECOND = 1_000_000_000L;
     public static final long EPOCH = 1_700_000_000L * SECOND;
     private static final int MAX_ROUNDS = 10_000;
-    private static final PullSpec ONE = new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "");
+    private static final PullSpec ONE = new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "");
 
     public final RecordingOutbox outbox = new RecordingOutbox();
     public final List<String> advisories = new ArrayList<>();
@@ -62,10 +62,10 @@ public final class LeaderHarness {
     public final BlockCache blocks = new BlockCache(1 << 20);
     public LocalGroup<StreamEntry, StreamReply, StreamEffect> group;
     public long nowNanos = 1000 * SECOND;
-    /** How often the leader has looked into the store. */
+    /** How many views of the store the leader has opened. */
     public int views;
 
-    /** How far the wall clock is off. */
+    /** The offset of the wall clock. */
     long clockOffsetNanos;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -73,7 +73,7 @@ public final class LeaderHarness {
     private final MemoryStore store = new MemoryStore();
     private StreamConfig config;
     private SourceReader origins = SourceReader.NONE;
-    /** Where dead letters go. */
+    /** Receives the dead letters. */
     OtherStreams others =
             (account, name, command, then) -> then.accept(null, new IllegalStateException("no other streams"));
 
@@ -97,7 +97,7 @@ public final class LeaderHarness {
                 () -> EPOCH + nowNanos + clockOffsetNanos);
     }
 
-    /** The process ends and starts again: only what is stored is left. */
+    /** Restarts the process; only the stored state survives. */
     void restart() {
         group.stepDown();
         run();
@@ -107,7 +107,7 @@ public final class LeaderHarness {
         settle();
     }
 
-    /** Stops the stream: the subjects' index is lost, and a delete finds that out. */
+    /** Halts the stream: the subject index is lost, and a delete detects that. */
     public void failAnEntry() {
         publish("s.a");
         GroupStore content = store.open(group.id().toString());
@@ -125,33 +125,33 @@ public final class LeaderHarness {
         settle();
     }
 
-    /** As {@link #configure}; what the config leaves to later entries waits in the log. */
+    /** Like {@link #configure}, but the follow-up entries that the config triggers stay unapplied in the log. */
     void beginToConfigure(StreamConfig newConfig) {
         config = newConfig;
         want();
         applyOne();
     }
 
-    /** Runs what waits, and applies one entry: what follows from it waits in the log. */
+    /** Runs the queued tasks and applies one entry; follow-up entries stay unapplied in the log. */
     public void applyOne() {
         run();
         group.applyNext();
         run();
     }
 
-    /** As {@link #removeConsumer}, without the log. */
+    /** Like {@link #removeConsumer}, without applying the log. */
     void wantNoConsumer(String name) {
         consumers = consumers.without(name);
         want();
     }
 
-    /** As {@link #consumer}, without the log. */
+    /** Like {@link #consumer}, without applying the log. */
     void wantConsumer(ConsumerConfig consumer) {
         consumers = consumers.with(new DesiredConsumer(consumer.name(), consumer, EPOCH, revision + 1));
         want();
     }
 
-    /** Makes or changes a consumer; its id is its name. */
+    /** Creates or updates a consumer; its id is its name. */
     public LeaderHarness consumer(ConsumerConfig consumer) {
         wantConsumer(consumer);
         settle();
@@ -163,7 +163,7 @@ public final class LeaderHarness {
         settle();
     }
 
-    /** The consumer is deleted while its creation is on its way through the log. */
+    /** Deletes the consumer while its creation is still in flight in the log. */
     void createAndRemove(ConsumerConfig consumer) {
         wantConsumer(consumer);
         removeConsumer(consumer.name());
@@ -175,7 +175,7 @@ public final class LeaderHarness {
         }
     }
 
-    /** The stream took a subject and gave it up again before its log knew of either. */
+    /** Simulates that the stream claimed a subject and released it again before its log saw either change. */
     void giveUp() {
         givenUpAt = revision + 2;
         revision += 2;
@@ -209,7 +209,7 @@ public final class LeaderHarness {
         settle();
     }
 
-    /** As {@link #publish}; the messages wait in the log. */
+    /** Like {@link #publish}, but the messages stay unapplied in the log. */
     public void append(String... subjects) {
         MessageBlock.Builder block = new MessageBlock.Builder(256);
         for (String subject : subjects) {
@@ -218,7 +218,7 @@ public final class LeaderHarness {
         operate(new FrameOperation.Append(block.build()));
     }
 
-    /** The outcome comes once the log is applied. */
+    /** The outcome completes once the log is applied. */
     public CompletableFuture<FrameOutcome> operate(FrameOperation operation) {
         frame++;
         return propose(new StreamCommand.Frame(new ProposerId(1, 1, 1), frame, 1024, Long.MAX_VALUE, operation))
@@ -239,18 +239,18 @@ public final class LeaderHarness {
     }
 
     public static PullSpec pullOf(int batch) {
-        return new PullSpec(batch, 0, false, 0, 0, StreamRequest.Claim.NONE, "");
+        return new PullSpec(batch, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "");
     }
 
     static PullSpec expiring(int batch, long expiresNanos, boolean noWait) {
-        return new PullSpec(batch, expiresNanos, noWait, 0, 0, StreamRequest.Claim.NONE, "");
+        return new PullSpec(batch, expiresNanos, noWait, 0, 0, StreamRequest.PriorityFields.NONE, "");
     }
 
     public void ack(String consumer, AckKind kind, long sequence) {
         ack(consumer, kind, sequence, -1, "");
     }
 
-    /** An ack that doesn't wait for company. */
+    /** An ack that isn't buffered. */
     void ack(String consumer, AckKind kind, long sequence, long delayNanos, String reply) {
         tasks.add(() -> {
             leader().acks(consumer, List.of(ackOf(kind, sequence, delayNanos, reply)), nowNanos);
@@ -261,20 +261,20 @@ public final class LeaderHarness {
         run();
     }
 
-    /** The client gives a message up, and says why. */
+    /** The client terminates a message with a reason. */
     void terminate(String consumer, long sequence, String reason) {
         Ack ack = new Ack(AckKind.TERMINATE, sequence, sequence, 1, -1, reason, "", null);
         tasks.add(() -> leader().acks(consumer, List.of(ack), nowNanos));
         pass(SECOND / 10);
     }
 
-    /** The answer to a flow control request. */
+    /** Responds to a flow control request. */
     public void answer(String consumer, String reply, long lastStream, long lastConsumer) {
         tell(it -> it.flowControl(
                 new StreamRequest.FlowControl(STREAM, consumer, reply, lastStream, lastConsumer), nowNanos));
     }
 
-    /** Acks as they come from one read of a socket. */
+    /** A batch of acks, as from one read of a socket. */
     public void acks(String consumer, long first, long last) {
         List<Ack> acks = new ArrayList<>();
         for (long sequence = first; sequence <= last; sequence++) {
@@ -288,7 +288,7 @@ public final class LeaderHarness {
         return new Ack(kind, sequence, sequence, 1, delayNanos, "", reply, ONE);
     }
 
-    /** Runs what waits, without the log. */
+    /** Runs the queued tasks without applying the log. */
     public void run() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Runnable task = tasks.poll();
@@ -306,7 +306,7 @@ public final class LeaderHarness {
         throw new IllegalStateException("never comes to rest");
     }
 
-    /** Runs until nothing waits, the log included. */
+    /** Runs tasks and applies the log until both are idle. */
     public void settle() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             run();
@@ -317,7 +317,7 @@ public final class LeaderHarness {
         throw new IllegalStateException("never comes to rest");
     }
 
-    /** Lets time pass, timers firing on their way. */
+    /** Advances the clock and fires the timers that fall due. */
     public void pass(long nanos) {
         long end = nowNanos + nanos;
         settle();
@@ -334,17 +334,17 @@ public final class LeaderHarness {
         settle();
     }
 
-    /** Another leader is to follow. */
-    void retire() {
-        tell(retiring -> retiring.retire(StepDownReason.SHUTDOWN, nowNanos, () -> {}));
+    /** Prepares the leader for a leadership transfer. */
+    void prepareStepDown() {
+        tell(retiring -> retiring.prepareStepDown(StepDownReason.SHUTDOWN, nowNanos, () -> {}));
     }
 
-    /** Another term begins; the new leader knows only what is replicated. */
+    /** Starts a new term; the new leader knows only the replicated state. */
     public void changeLeader() {
         changeLeader(() -> {});
     }
 
-    /** Another term begins, whose leader hears what is wanted only after this. */
+    /** Starts a new term whose leader receives the desired state only after {@code meanwhile} has run. */
     void changeLeader(Runnable meanwhile) {
         group.stepDown();
         run();
@@ -353,7 +353,7 @@ public final class LeaderHarness {
         want();
     }
 
-    /** What was sent since the last call, one per line. */
+    /** The messages sent since the last call, one per line. */
     public List<String> taken() {
         return outbox.take().stream().map(RecordingOutbox.Sent::toString).collect(Collectors.toList());
     }
@@ -409,7 +409,7 @@ public final class LeaderHarness {
         }
     }
 
-    /** Answers on the leader's thread, a moment later. */
+    /** Sets the reader of origin streams; its responses arrive on the leader's thread, a moment later. */
     public void reads(SourceReader reader) {
         origins = (account, copy, source) -> {
             SourceReader.Origin origin = reader.open(account, copy, source);

@@ -7,8 +7,8 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.View;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.FrameOperation.Erase;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
@@ -26,18 +26,18 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Does the same to a stream and to its {@link ReferenceStream}, and compares all that can be seen of them. */
+/** Applies the same steps to a stream and to its {@link ReferenceStream}, and compares everything observable. */
 final class ModelRun {
     private static final long ACK_WAIT_NANOS = 7 * SECOND + SECOND / 100;
     private static final Long[] BACKOFF = {2 * SECOND + SECOND / 50, 4 * SECOND + SECOND / 70};
 
-    /** How steps follow one another. */
+    /** The timing of consecutive steps. */
     enum Pace {
-        /** Each a while after the one before. */
+        /** Some time passes between steps. */
         SLOW,
         /**
-         * At the same instant, so that deliveries are recorded before they are asked for. What becomes of their numbers where
-         * their messages go meanwhile isn't compared.
+         * All at the same instant, so that deliveries are prefetched. Delivery numbers aren't compared, because they
+         * can differ if prefetched messages are removed.
          */
         QUICK
     }
@@ -85,7 +85,7 @@ final class ModelRun {
         long next = outcome.firstSequence();
         for (int i = 0; i < messages; i++) {
             int index = i;
-            Exceptional exception = outcome.exceptions().stream()
+            MessageOutcome exception = outcome.exceptions().stream()
                     .filter(each -> each.index() == index)
                     .findFirst()
                     .orElse(null);
@@ -94,17 +94,17 @@ final class ModelRun {
         return told;
     }
 
-    private static String told(Exceptional exception) {
-        if (exception instanceof Exceptional.Duplicate duplicate) {
+    private static String told(MessageOutcome exception) {
+        if (exception instanceof MessageOutcome.Duplicate duplicate) {
             return "duplicate of " + duplicate.sequence();
         }
-        if (exception instanceof Exceptional.NotStored refused) {
+        if (exception instanceof MessageOutcome.NotStored refused) {
             return refused.reason().error().name();
         }
-        if (exception instanceof Exceptional.Committed committed) {
+        if (exception instanceof MessageOutcome.Committed committed) {
             return "committed " + committed.count() + " up to " + committed.lastSequence();
         }
-        return exception instanceof Exceptional.Staged ? "staged" : exception.toString();
+        return exception instanceof MessageOutcome.Staged ? "staged" : exception.toString();
     }
 
     void purge(String filter, long before, long keep) {
@@ -151,7 +151,7 @@ final class ModelRun {
                 .maxAckPending(step.maxAckPending())
                 .backoff(step.hasBackoff() ? BACKOFF : new Long[0]);
         if (known != null) {
-            // Neither its acks nor its start can change, and what it wants doesn't here.
+            // The ack policy and the start can't be changed, and the filter isn't changed here.
             draft.acks(known.config.ackPolicy())
                     .from(known.config.start())
                     .filter(known.config.filterSubjects().toArray(new String[0]));
@@ -188,8 +188,8 @@ final class ModelRun {
     }
 
     /**
-     * What consumers without acks have got is in the log once a second; before that they'd get it again. They may get more
-     * during that second, such as the marker of a message that expires.
+     * The position of a consumer without acks is recorded once a second; before that, its messages would be
+     * redelivered. It may get more messages during that second, such as the marker of an expiring message.
      */
     private void recordPositions() {
         List<Long> before;
@@ -240,7 +240,7 @@ final class ModelRun {
         model.consumers.values().forEach(consumer -> consumer.changeLeader("409 Leadership Change"));
     }
 
-    // ---- what can be seen
+    // ---- observable state
 
     private void compare() {
         assertThat(seen(sent())).as("what clients get").isEqualTo(seen(model.sent));
@@ -265,7 +265,7 @@ final class ModelRun {
                 .isEqualTo(seen(shown(consumer))));
     }
 
-    /** Without numbers where the pace is quick. */
+    /** Omits the numbers if the pace is quick. */
     private String seen(Object what) {
         String text = what.toString();
         return pace == Pace.SLOW

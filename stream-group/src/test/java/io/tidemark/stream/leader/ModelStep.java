@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** One thing that happens to a stream. What it is about is chosen when it happens, so that steps before it can be left out. */
+/**
+ * One random operation on a stream. Its target is chosen when it runs, so that earlier steps can be dropped during
+ * shrinking.
+ */
 sealed interface ModelStep {
     void happenTo(ModelRun run);
 
@@ -23,7 +26,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** @param isNext false where it comes out of turn */
+    /** @param isNext false if the message is out of order */
     record PublishInBatch(String subject, String batch, boolean isNext, boolean commits) implements ModelStep {
         @Override
         public void happenTo(ModelRun run) {
@@ -32,7 +35,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** @param below how far the bound lies below the last sequence; negative: there is none */
+    /** @param below how far the bound lies below the last sequence; negative for no bound */
     record Purge(String filter, int below, int keep) implements ModelStep {
         @Override
         public void happenTo(ModelRun run) {
@@ -55,7 +58,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** Creates a consumer, or changes what can be changed of it. */
+    /** Creates a consumer, or updates its mutable settings. */
     record PutConsumer(
             String name,
             AckPolicy acks,
@@ -85,7 +88,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** @param back how far behind the last sequence it begins; negative: at its floor */
+    /** @param back how far before the last sequence the consumer restarts; negative to restart at its ack floor */
     record Reset(String name, int back) implements ModelStep {
         @Override
         public void happenTo(ModelRun run) {
@@ -116,7 +119,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** @param leaderLeaves a replica leads from then on that knows only what is stored */
+    /** @param leaderLeaves whether a replica that knows only the stored state takes over as leader */
     record ChangeReplicas(int replicas, boolean leaderLeaves) implements ModelStep {
         @Override
         public void happenTo(ModelRun run) {
@@ -127,7 +130,7 @@ sealed interface ModelStep {
         }
     }
 
-    /** The leader dies, or its whole process, and nobody was warned. */
+    /** The leader, or its whole process, crashes without warning. */
     record LoseLeader(boolean restarts) implements ModelStep {
         @Override
         public void happenTo(ModelRun run) {
@@ -135,7 +138,7 @@ sealed interface ModelStep {
         }
     }
 
-    // ---- random ones
+    // ---- random steps
 
     List<String> SUBJECTS = List.of("s.a", "s.a.b", "s.b", "s.c");
     List<String> FILTERS = List.of("", "", "s.a", "s.*", "s.a.>", "s.c", "s.b");

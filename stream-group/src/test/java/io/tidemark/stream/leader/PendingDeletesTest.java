@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What is removed in steps reaches no consumer meanwhile. */
+/** Messages that are being removed incrementally are not delivered to consumers in the meantime. */
 final class PendingDeletesTest {
     @Test
     void aLoweredLimitPerSubjectHoldsForConsumersAtOnce() {
@@ -33,7 +33,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void whoAsksForCountsWaitsUntilWhatIsHiddenHasGoneAndAtMostASecond() {
+    void aRequestForCountsWaitsUpToASecondForHiddenMessagesToBeRemoved() {
         LeaderHarness stream = expiring();
         List<Integer> counts = new ArrayList<>();
         Runnable ask = () -> stream.leader()
@@ -78,7 +78,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void theLastMessageSaysThatNoneIsLeftAlsoRightBehindALargePurge() {
+    void theLastMessageReportsNonePendingEvenRightAfterALargePurge() {
         LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.LIMITS));
         publish(stream, 20_000, "s.a");
         stream.consumer(TestConfigs.pull("c").acks(AckPolicy.NONE).build());
@@ -92,7 +92,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void whatIsTooOldIsNotDeliveredWhileItIsSwept() {
+    void expiredMessagesAreNotDeliveredDuringTheSweep() {
         LeaderHarness stream = expiring();
         stream.pull("c", "inbox", 1);
 
@@ -101,7 +101,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void aRaisedAgeBringsNothingBack() {
+    void raisingMaxAgeBringsNoMessageBack() {
         LeaderHarness stream = new LeaderHarness(aging(10));
         publish(stream, 50_000, "s.older");
         stream.nowNanos += 5 * LeaderHarness.SECOND;
@@ -115,7 +115,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void aNewConsumerGetsNothingThatWentWithAnother() {
+    void aNewConsumerGetsNoMessagesThatWereRemovedWithAnotherConsumer() {
         LeaderHarness stream = losingInterest();
 
         stream.consumer(TestConfigs.pull("new").build());
@@ -138,7 +138,7 @@ final class PendingDeletesTest {
     }
 
     @Test
-    void theSweepBehindAConsumerWithMaxDeliverBeginsWhereThatStood() {
+    void theSweepAfterRemovingAConsumerWithMaxDeliverStartsAtItsPosition() {
         LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.INTEREST));
         stream.consumer(TestConfigs.pull("lags").filter("s.kept").build());
         stream.consumer(TestConfigs.pull("goes").filter("s.a").maxDeliver(1).build());

@@ -12,7 +12,7 @@ import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.Test;
 
-/** Clients that are away for a moment, and those that don't come back. */
+/** Tests clients that disconnect briefly or for good. */
 final class PresenceTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
@@ -33,7 +33,7 @@ final class PresenceTest {
     }
 
     @Test
-    void aResetConsumerBeginsAnewForThoseWhoWait() {
+    void aResetConsumerRestartsForWaitingPulls() {
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2", "s.3");
         stream.pull("c", "inbox", 3);
@@ -52,7 +52,7 @@ final class PresenceTest {
     }
 
     @Test
-    void whatWasOnItsWayBeforeAResetSkipsNothing() {
+    void aDeliveryInFlightDuringAResetSkipsNoMessage() {
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2", "s.3");
         stream.pull("c", "inbox", 2);
@@ -67,7 +67,7 @@ final class PresenceTest {
     }
 
     @Test
-    void anAbandonedPushConsumerGoesInSpiteOfUnackedMessages() {
+    void anAbandonedPushConsumerIsRemovedDespiteUnackedMessages() {
         stream.consumer(push("p", "deliver").inactiveAfter(2 * SECOND).build());
         stream.publish("s.1");
         stream.outbox.silent.add("deliver");

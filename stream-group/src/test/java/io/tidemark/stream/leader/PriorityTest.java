@@ -6,7 +6,7 @@ import static io.tidemark.stream.leader.TestConfigs.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.stream.command.StreamRequest.Ack.AckKind;
-import io.tidemark.stream.command.StreamRequest.Claim;
+import io.tidemark.stream.command.StreamRequest.PriorityFields;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.model.config.ConsumerConfig.Priority;
 import io.tidemark.stream.model.config.ConsumerConfig.PriorityPolicy;
@@ -20,7 +20,7 @@ final class PriorityTest {
     @Test
     void overflowServesAPullOnlyWhileItsConditionIsMet() {
         consumer(PriorityPolicy.OVERFLOW, 0);
-        stream.pull("c", "far", asking(5, new Claim("g", 0, 3, 0, "", false)));
+        stream.pull("c", "far", asking(5, new PriorityFields("g", 0, 3, 0, "", false)));
         stream.publish("s.1", "s.2");
         assertThat(stream.taken()).isEmpty();
 
@@ -32,8 +32,8 @@ final class PriorityTest {
     @Test
     void lowerNumbersAreServedFirst() {
         consumer(PriorityPolicy.PRIORITIZED, 0);
-        stream.pull("c", "later", asking(2, new Claim("g", 1, 0, 0, "", false)));
-        stream.pull("c", "first", asking(1, new Claim("g", 0, 0, 0, "", false)));
+        stream.pull("c", "later", asking(2, new PriorityFields("g", 1, 0, 0, "", false)));
+        stream.pull("c", "first", asking(1, new PriorityFields("g", 0, 0, 0, "", false)));
 
         stream.publish("s.1", "s.2");
 
@@ -43,8 +43,8 @@ final class PriorityTest {
     @Test
     void aPullWithoutPriorityIsServedLast() {
         consumer(PriorityPolicy.PRIORITIZED, 0);
-        stream.pull("c", "plain", asking(1, Claim.PLAIN));
-        stream.pull("c", "ninth", asking(1, new Claim("g", 9, 0, 0, "", false)));
+        stream.pull("c", "plain", asking(1, PriorityFields.PLAIN));
+        stream.pull("c", "ninth", asking(1, new PriorityFields("g", 9, 0, 0, "", false)));
 
         stream.publish("s.1", "s.2");
 
@@ -52,10 +52,10 @@ final class PriorityTest {
     }
 
     @Test
-    void oneClientHasTheMessagesUntilItStaysAway() {
+    void thePinnedClientGetsAllMessagesUntilItTimesOut() {
         consumer(PriorityPolicy.PINNED_CLIENT, 10 * SECOND);
-        stream.pull("c", "one", asking(1, new Claim("g", 0, 0, 0, "", false)));
-        stream.pull("c", "other", asking(1, new Claim("g", 0, 0, 0, "", false)));
+        stream.pull("c", "one", asking(1, new PriorityFields("g", 0, 0, 0, "", false)));
+        stream.pull("c", "other", asking(1, new PriorityFields("g", 0, 0, 0, "", false)));
         stream.publish("s.1", "s.2");
 
         RecordingOutbox.Sent first = stream.outbox.take().get(0);
@@ -63,8 +63,8 @@ final class PriorityTest {
         String id = first.headers().replaceAll("(?s).*Nats-Pin-Id: (\\w+).*", "$1");
         assertThat(stream.status("c").pin().clientId()).isEqualTo(id).hasSize(22);
 
-        stream.pull("c", "wrong", asking(1, new Claim("g", 0, 0, 0, "other", false)));
-        stream.pull("c", "one", asking(1, new Claim("g", 0, 0, 0, id, false)));
+        stream.pull("c", "wrong", asking(1, new PriorityFields("g", 0, 0, 0, "other", false)));
+        stream.pull("c", "one", asking(1, new PriorityFields("g", 0, 0, 0, id, false)));
         stream.settle();
         assertThat(stream.taken()).containsExactly("wrong: 423 Nats-Pin-Id mismatch", "one: s.2#2 x1");
 
@@ -78,8 +78,8 @@ final class PriorityTest {
     void aPullMustNameItsGroup() {
         consumer(PriorityPolicy.OVERFLOW, 0);
 
-        stream.pull("c", "none", asking(1, Claim.NONE));
-        stream.pull("c", "unknown", asking(1, new Claim("x", 0, 0, 0, "", false)));
+        stream.pull("c", "none", asking(1, PriorityFields.NONE));
+        stream.pull("c", "unknown", asking(1, new PriorityFields("x", 0, 0, 0, "", false)));
 
         assertThat(stream.taken())
                 .containsExactly(
@@ -88,7 +88,7 @@ final class PriorityTest {
     }
 
     @Test
-    void aPausedConsumerGivesNothingAndTakesAcks() {
+    void aPausedConsumerDeliversNothingButAcceptsAcks() {
         long until = LeaderHarness.EPOCH + stream.nowNanos + 10 * SECOND;
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2");
@@ -113,7 +113,7 @@ final class PriorityTest {
                 .build());
     }
 
-    private static PullSpec asking(int batch, Claim claim) {
+    private static PullSpec asking(int batch, PriorityFields claim) {
         return new PullSpec(batch, 0, false, 0, 0, claim, "");
     }
 }

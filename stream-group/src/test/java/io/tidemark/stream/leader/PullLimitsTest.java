@@ -14,7 +14,7 @@ import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When waiting pulls are served, refused and ended. */
+/** Tests when waiting pulls are served, rejected and terminated. */
 final class PullLimitsTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
@@ -30,7 +30,7 @@ final class PullLimitsTest {
     }
 
     @Test
-    void aRequestTimesOutWithWhatItWouldStillHaveTaken() {
+    void aTimeoutReportsTheRequestsRemainingBatch() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
         stream.pull("c", "inbox", expiring(3, SECOND, false));
@@ -42,7 +42,7 @@ final class PullLimitsTest {
     }
 
     @Test
-    void aRequestWithoutANumberSaysNoneInItsTimeout() {
+    void aRequestWithoutABatchSizeReportsZeroPendingOnTimeout() {
         stream.consumer(pull("c").build());
         stream.pull("c", "inbox", expiring(0, SECOND, false));
 
@@ -62,7 +62,7 @@ final class PullLimitsTest {
     }
 
     @Test
-    void anImpatientRequestIsToldThatNothingIsThere() {
+    void aNoWaitRequestIsToldThatThereAreNoMessages() {
         stream.consumer(pull("c").build());
 
         stream.pull("c", "inbox", expiring(1, 0, true));
@@ -97,8 +97,8 @@ final class PullLimitsTest {
     @Test
     void aByteBudgetIsKept() {
         stream.consumer(pull("c").build());
-        stream.pull("c", "tight", new PullSpec(3, 0, false, 60, 0, StreamRequest.Claim.NONE, ""));
-        stream.pull("c", "wide", new PullSpec(1, 0, false, 1000, 0, StreamRequest.Claim.NONE, ""));
+        stream.pull("c", "tight", new PullSpec(3, 0, false, 60, 0, StreamRequest.PriorityFields.NONE, ""));
+        stream.pull("c", "wide", new PullSpec(1, 0, false, 1000, 0, StreamRequest.PriorityFields.NONE, ""));
 
         stream.publish("s.a", "s.a", "s.a");
 
@@ -116,13 +116,16 @@ final class PullLimitsTest {
         stream.consumer(push("p", "deliver").build());
 
         stream.pull("c", "batch", 11);
-        stream.pull("c", "heartbeat", new PullSpec(1, SECOND, false, 0, SECOND, StreamRequest.Claim.NONE, ""));
+        stream.pull("c", "heartbeat", new PullSpec(1, SECOND, false, 0, SECOND, StreamRequest.PriorityFields.NONE, ""));
         stream.pull(
-                "c", "priority", new PullSpec(1, 0, false, 0, 0, new StreamRequest.Claim("", 10, 0, 0, "", false), ""));
-        stream.pull("c", "json", new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, "no json"));
+                "c",
+                "priority",
+                new PullSpec(1, 0, false, 0, 0, new StreamRequest.PriorityFields("", 10, 0, 0, "", false), ""));
+        stream.pull("c", "json", new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "no json"));
         stream.pull("c", "waits", 1);
         stream.pull("c", "toomany", 1);
-        stream.pull("c", "quiet", new PullSpec(1, 10 * SECOND, false, 0, SECOND, StreamRequest.Claim.NONE, ""));
+        stream.pull(
+                "c", "quiet", new PullSpec(1, 10 * SECOND, false, 0, SECOND, StreamRequest.PriorityFields.NONE, ""));
         stream.pull("p", "push", 1);
         stream.settle();
 
@@ -140,7 +143,8 @@ final class PullLimitsTest {
     void anIdleRequestGetsHeartbeats() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
-        stream.pull("c", "inbox", new PullSpec(5, 10 * SECOND, false, 0, SECOND, StreamRequest.Claim.NONE, ""));
+        stream.pull(
+                "c", "inbox", new PullSpec(5, 10 * SECOND, false, 0, SECOND, StreamRequest.PriorityFields.NONE, ""));
 
         stream.pass(2 * SECOND + 1);
 
@@ -151,7 +155,7 @@ final class PullLimitsTest {
     }
 
     @Test
-    void aRequestThatNobodyListensToIsDropped() {
+    void aRequestWithoutASubscriberIsDropped() {
         stream.consumer(pull("c").build());
         stream.pull("c", "gone", 1);
         stream.pull("c", "here", 1);
@@ -163,7 +167,7 @@ final class PullLimitsTest {
     }
 
     @Test
-    void aRequestBehindAFullLinkWaitsAndOthersAreServed() {
+    void aRequestOnACongestedLinkWaitsAndOthersAreServed() {
         stream.consumer(pull("c").build());
         stream.outbox.full.add("far");
         stream.pull("c", "far", 5);

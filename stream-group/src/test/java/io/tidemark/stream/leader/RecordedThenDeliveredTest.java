@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The stories of recorded deliveries that one stream can tell: leaders that come and go, commits that take long. */
+/** Tests that deliveries are recorded before they are sent, across leader changes and slow commits. */
 final class RecordedThenDeliveredTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
     @Test
-    void aDeposedLeadersQueuedRedeliveryDoesNotLeave() {
+    void aDeposedLeadersQueuedRedeliveryIsNotSent() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
         stream.pull("c", "inbox", 5);
@@ -49,7 +49,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void whoBringsAnAwaitedAckHearsOfItsCommitOrOfTheLeadersEnd() {
+    void theSenderOfAnAwaitedAckIsNotifiedOnCommitOrStepDown() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.a");
         stream.pull("c", "inbox", 2);
@@ -73,7 +73,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void anAckBeforeItInTheLogStopsARedelivery() {
+    void anEarlierAckInTheLogStopsARedelivery() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.a");
         stream.pull("c", "inbox", 2);
@@ -87,7 +87,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aDeliveryOutOfTurnIsNotRecorded() {
+    void anOutOfOrderDeliveryIsNotRecorded() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.a");
         CompletableFuture<StreamReply> reply = propose(
@@ -100,7 +100,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void inEntriesOfOlderLogsOneRefusedDeliveryRefusesThoseBehindIt() {
+    void inEntriesOfOlderLogsOneRejectedDeliveryRejectsTheFollowingOnes() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.a", "s.a");
         stream.operate(new FrameOperation.Delete(1, FrameOperation.Erase.UNLINK));
@@ -133,7 +133,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aDeletedMessageCostsOnlyItself() {
+    void aDeletedMessageDoesNotAffectOtherDeliveries() {
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2", "s.3");
         stream.operate(new FrameOperation.Delete(1, FrameOperation.Erase.UNLINK));
@@ -145,7 +145,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aPullThatEndsWhileItsDeliveryIsRecordedStillGetsIt() {
+    void aPullThatExpiresWhileItsDeliveryIsRecordedStillGetsIt() {
         stream.consumer(pull("c").maxDeliver(1).build());
         stream.publish("s.a");
         stream.pull("c", "inbox", expiring(2, SECOND / 10, false));
@@ -159,7 +159,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void theAckWaitBeginsWhenTheMessageLeaves() {
+    void theAckWaitBeginsWhenTheMessageIsSent() {
         stream.consumer(pull("c").backoff(SECOND).build());
         stream.publish("s.a");
         stream.pull("c", "inbox", 5);
@@ -172,7 +172,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aDeliveryThatNobodyTakesGoesToAnotherRequest() {
+    void aDeliveryWithoutASubscriberGoesToAnotherRequest() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
         stream.pull("c", "gone", 1);
@@ -185,7 +185,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aDeliveryThatNobodyTakesIsTakenBack() {
+    void aDeliveryWithoutASubscriberIsTakenBack() {
         stream.consumer(pull("c").maxDeliver(1).build());
         stream.publish("s.a", "s.b");
         stream.pull("c", "gone", 1);
@@ -225,7 +225,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aNewLeaderRedeliversWhatIsPendingAndNothingThatWasAcked() {
+    void aNewLeaderRedeliversPendingMessagesButNotAckedOnes() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.b", "s.c");
         stream.pull("c", "inbox", 3);
@@ -261,7 +261,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void progressThatWasLostIsOfferedAgain() {
+    void lostProgressIsProposedAgain() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.b");
         stream.pull("c", "inbox", 1);
@@ -325,7 +325,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aConsumerThatIsResetGoesOnFromThere() {
+    void aResetConsumerResumesFromTheNewPosition() {
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2", "s.3", "s.4", "s.5");
         stream.pull("c", "inbox", 4);
@@ -346,7 +346,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void anImageThatLagsUndoesNothing() {
+    void aStaleMetaImageUndoesNothing() {
         stream.consumer(pull("c").build());
         CompletableFuture<StreamReply> reply =
                 stream.group.propose(new StreamEntry(STREAM, new StreamCommand.RemoveConsumer("c", 1)));
@@ -358,7 +358,7 @@ final class RecordedThenDeliveredTest {
     }
 
     @Test
-    void aNakedMessageComesAgainWhereTheNextLeadersClockIsFarBehind() {
+    void aMessageIsRedeliveredAfterANakIfTheNextLeadersClockIsFarBehind() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
         stream.pull("c", "first", 1);

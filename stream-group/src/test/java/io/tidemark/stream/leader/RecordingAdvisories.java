@@ -3,7 +3,7 @@ package io.tidemark.stream.leader;
 import io.tidemark.stream.leader.context.AdvisorySink;
 import java.util.List;
 
-/** Advisories as lines. */
+/** Records advisories as lines of text. */
 public record RecordingAdvisories(List<String> lines) implements AdvisorySink {
     @Override
     public void maxDeliveries(Subject subject, long streamSequence, int deliveries) {

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An outbox that remembers what was sent. Everybody listens, but to subjects that were silenced. */
+/** An outbox that records sent messages. Every subject has a subscriber unless it was silenced. */
 public final class RecordingOutbox implements Outbox {
     final List<Sent> sent = new ArrayList<>();
     final Set<String> silent = new HashSet<>();
     final Set<String> full = new HashSet<>();
 
-    /** Subjects that have a listener on another node. */
+    /** Subjects that have a subscriber on another node. */
     public final Set<String> away = new HashSet<>();
 
-    /** Whether messages are taken in runs, and how many were. */
+    /** Whether messages are accepted in runs, and how many were. */
     public boolean takesRuns = true;
 
     public int inRuns;
 
-    /** A message on its way to a client. */
+    /** A message sent to a client. */
     public record Sent(
             String to, @Nullable String queue, String subject, String reply, String headers, String payload) {
         public boolean isStatus() {
@@ -53,7 +53,7 @@ public final class RecordingOutbox implements Outbox {
         }
     }
 
-    /** What was sent since the last call. */
+    /** The messages sent since the last call. */
     public List<Sent> take() {
         List<Sent> taken = List.copyOf(sent);
         sent.clear();

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A pull consumer of a {@link ReferenceStream}: what its clients get, in which order, and what it shows of itself. */
+/**
+ * The reference model of a pull consumer on a {@link ReferenceStream}: the messages its clients get, their order, and
+ * the consumer info.
+ */
 final class ReferenceConsumer {
     private static final long NEVER = ReferenceStream.NEVER;
 
@@ -26,11 +29,11 @@ final class ReferenceConsumer {
     long floorConsumer;
 
     private final ReferenceStream stream;
-    /** What is to be delivered again, the first in line first. */
+    /** The redelivery queue, in order. */
     private final List<Pending> line = new ArrayList<>();
 
     private final List<Pull> pulls = new ArrayList<>();
-    /** Delivered as often as may be, and never settled. */
+    /** Messages that reached {@code max_deliver} and were never settled. */
     private final TreeSet<Long> givenUp = new TreeSet<>();
 
     ReferenceConsumer(ReferenceStream stream, ConsumerConfig config) {
@@ -46,16 +49,16 @@ final class ReferenceConsumer {
         floorStream = first - 1;
     }
 
-    /** A delivered message that nobody has settled. */
+    /** A delivered message that isn't settled. */
     static final class Pending {
         final long sequence;
-        /** Of its first delivery. */
+        /** The consumer sequence of its first delivery. */
         final long consumerSequence;
 
         int count;
-        /** When it is to be delivered again, unless it is in line for that. */
+        /** When it is due for redelivery, unless it is already queued. */
         long dueAtNanos;
-        /** When a nak wants it delivered again; 0 where none does. */
+        /** When a nak's delay expires; 0 if there is none. */
         long nakedUntilNanos;
 
         Pending(long sequence, long consumerSequence) {
@@ -64,7 +67,7 @@ final class ReferenceConsumer {
         }
     }
 
-    /** A client that waits. */
+    /** A waiting pull request. */
     private static final class Pull {
         final String inbox;
         final PullSpec spec;
@@ -127,7 +130,7 @@ final class ReferenceConsumer {
         return config.maxAckPending() > 0 && pending.size() >= config.maxAckPending();
     }
 
-    // ---- what clients do
+    // ---- client operations
 
     void pull(String inbox, PullSpec spec) {
         long available = isPaused() ? 0 : numPending() + line.size();
@@ -208,7 +211,7 @@ final class ReferenceConsumer {
         stream.settled(settled);
     }
 
-    /** Takes messages out of pending; the floor follows where the lowest was among them. */
+    /** Removes messages from pending; the ack floor advances if the lowest was among them. */
     private void drop(Collection<Long> sequences) {
         long lowest = pending.isEmpty() ? 0 : pending.firstKey();
         for (long sequence : sequences) {
@@ -293,7 +296,7 @@ final class ReferenceConsumer {
         }
     }
 
-    /** Another leader, which knows what the log holds: waiting clients are told, and timers begin again. */
+    /** Switches to a leader that knows only the log: waiting clients are notified, and timers restart. */
     void changeLeader(String status) {
         end(status);
         line.clear();
@@ -326,7 +329,7 @@ final class ReferenceConsumer {
 
     // ---- delivery
 
-    /** Gives out what can be given out now, a message to each waiting client in turn. */
+    /** Delivers the messages that are deliverable now, one to each waiting client in turn. */
     void serve() {
         while (!isPaused() && (!pulls.isEmpty() || config.maxDeliver() == 1 && !line.isEmpty())) {
             Pending again = line.isEmpty() ? null : line.get(0);

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream with consumers does, said as plainly as possible: one list of messages, one clock, no log, no limit to the
- * work of a call. {@link WholeStreamModelTest} holds the real one against it.
+ * The simplest possible reference model of a stream with consumers: one list of messages, one clock, no log, and no
+ * limit on the work per call. {@link WholeStreamModelTest} compares the real stream with it.
  */
 final class ReferenceStream {
     static final long NEVER = Long.MAX_VALUE;
@@ -29,7 +29,9 @@ final class ReferenceStream {
     final TreeMap<Long, Message> messages = new TreeMap<>();
     final TreeMap<String, ReferenceConsumer> consumers = new TreeMap<>();
     final List<String> advisories = new ArrayList<>();
-    /** What clients got, a line each: by inbox, and the messages of all clients of a consumer by its name. */
+    /**
+     * The messages that clients received, one line each: by inbox, and by consumer name for all clients of a consumer.
+     */
     final TreeMap<String, List<String>> sent = new TreeMap<>();
 
     long lastSequence;
@@ -43,15 +45,15 @@ final class ReferenceStream {
         this.nowNanos = nowNanos;
     }
 
-    /** @param endsAtNanos when its own time is over; {@link #NEVER} where it has none */
+    /** @param endsAtNanos when the message's own TTL expires; {@link #NEVER} if it has none */
     record Message(long sequence, long timeNanos, String subject, long endsAtNanos, Kind kind) {}
 
-    /** What the stream's age does to a message. */
+    /** How the stream's {@code max_age} affects a message. */
     enum Kind {
         ORDINARY,
-        /** It says that it never ends. */
+        /** A message whose TTL is "never". */
         AGELESS,
-        /** It says that its subject has lost its last message, and leaves no other one. */
+        /** A marker that its subject has lost its last message. Its own removal leaves no further marker. */
         MARKER
     }
 
@@ -99,9 +101,9 @@ final class ReferenceStream {
 
     private record Batch(List<Draft> drafts, long usedAtNanos) {}
 
-    // ---- what publishers and operators do
+    // ---- publisher and operator actions
 
-    /** What the publisher is told. */
+    /** Returns the response to the publisher. */
     String publish(Draft draft) {
         if (!draft.batch.isEmpty()) {
             return stage(draft);
@@ -121,7 +123,10 @@ final class ReferenceStream {
         return isFull(List.of(draft)) ? "STORE_FAILED" : "";
     }
 
-    /** Whether there is no room for one of these, which come together. A message that replaces another one needs none. */
+    /**
+     * Whether one of these messages, which are published together, doesn't fit. A message that replaces another needs
+     * no room.
+     */
     private boolean isFull(List<Draft> drafts) {
         StreamLimits limits = config.limits();
         long perSubject = limits.maxMessagesPerSubject() > 0 ? limits.maxMessagesPerSubject() : NEVER;
@@ -141,7 +146,7 @@ final class ReferenceStream {
         return false;
     }
 
-    /** The number that the batch's next message needs. */
+    /** The batch sequence that the batch's next message must have. */
     int nextOfBatch(String batch) {
         Batch known = batches.get(batch);
         return known == null ? 1 : known.drafts.size() + 1;
@@ -218,7 +223,7 @@ final class ReferenceStream {
         advance(nowNanos);
     }
 
-    /** Discards what is too much, the oldest first. */
+    /** Discards the messages that exceed the limits, oldest first. */
     private void limit() {
         StreamLimits limits = config.limits();
         long perSubject = limits.maxMessagesPerSubject();
@@ -234,7 +239,7 @@ final class ReferenceStream {
         }
     }
 
-    /** Returns how many went. */
+    /** Returns how many messages were removed. */
     int purge(String filter, long before, long keep) {
         SubjectFilter matching = SubjectFilter.of(filter);
         isPurged |= filter.isEmpty() && before == 0 && keep == 0;
@@ -258,14 +263,14 @@ final class ReferenceStream {
         return remove(each -> each.sequence == sequence, Removal.OTHER) > 0;
     }
 
-    /** How consumers take it that messages went. */
+    /** How a removal affects consumers. */
     enum Removal {
-        /** Where that was the stream's beginning, consumers with nothing pending go on behind it. */
+        /** If the start of the stream was purged, consumers with nothing pending resume after it. */
         PURGE,
         ROLL_UP,
-        /** By limits, age, or one by one: each pending one is reported. */
+        /** By limits, age or single deletes; each pending message is reported. */
         OTHER,
-        /** Nobody needed them. */
+        /** No consumer needed the messages. */
         SETTLED
     }
 
@@ -299,7 +304,7 @@ final class ReferenceStream {
         }
     }
 
-    /** A consumer has settled these. */
+    /** Called when a consumer has settled these messages. */
     void settled(Collection<Long> sequences) {
         if (config.retention() == Retention.WORK_QUEUE) {
             List<Long> gone = List.copyOf(sequences);
@@ -309,7 +314,7 @@ final class ReferenceStream {
         }
     }
 
-    /** An interest stream lets go of what no consumer waits for. */
+    /** An interest stream removes the messages that no consumer needs. */
     void dropUnneeded(Collection<Long> sequences) {
         List<Long> looked = List.copyOf(sequences);
         remove(
@@ -321,7 +326,7 @@ final class ReferenceStream {
 
     // ---- time
 
-    /** Does all that is due up to then, one instant after the other. */
+    /** Runs everything that is due until then, in time order. */
     void advance(long untilNanos) {
         serve();
         for (long next = nextNanos(); next <= untilNanos; next = nextNanos()) {
@@ -361,20 +366,20 @@ final class ReferenceStream {
         List<Message> over = messages.values().stream()
                 .filter(each -> endOf(each) <= nowNanos)
                 .toList();
-        List<String> bereft = new ArrayList<>();
+        List<String> emptiedSubjects = new ArrayList<>();
         for (Message message : over) {
             boolean isNewest = messages.tailMap(message.sequence, false).values().stream()
                     .noneMatch(each -> each.subject.equals(message.subject));
             if (isNewest && message.kind != Kind.MARKER) {
-                bereft.add(message.subject);
+                emptiedSubjects.add(message.subject);
             }
         }
         if (!over.isEmpty()) {
             remove(over::contains, Removal.OTHER);
         }
-        bereft.removeIf(subject -> count(subject) > 0);
+        emptiedSubjects.removeIf(subject -> count(subject) > 0);
         long markerTtl = config.features().deleteMarkerTtlNanos();
-        for (String subject : markerTtl > 0 ? bereft : List.<String>of()) {
+        for (String subject : markerTtl > 0 ? emptiedSubjects : List.<String>of()) {
             lastSequence++;
             if (isWanted(subject)) {
                 put(new Message(lastSequence, nowNanos, subject, nowNanos + markerTtl, Kind.MARKER));
@@ -390,14 +395,17 @@ final class ReferenceStream {
         });
     }
 
-    // ---- what is shown
+    // ---- observable state
 
-    /** The first sequence: behind the last where nothing is there any more, 0 where nothing ever was and nobody purged. */
+    /**
+     * The first sequence: one past the last if the stream is now empty, and 0 if it never held a message and was never
+     * purged.
+     */
     long firstSequence() {
         return !messages.isEmpty() ? messages.firstKey() : lastSequence == 0 && !isPurged ? 0 : lastSequence + 1;
     }
 
-    /** The first one at or above it that passes; null where there is none. */
+    /** The first matching message at or above the sequence; null if there is none. */
     @Nullable
     Message next(long from, Predicate<Message> passes) {
         return messages.tailMap(from).values().stream()

@@ -11,7 +11,7 @@ final class RepublisherTest {
     private final LeaderHarness stream = new LeaderHarness(republishing());
 
     @Test
-    void whatIsStoredBeforeANewLeaderIsReadyIsRepublished() {
+    void messagesStoredBeforeANewLeaderIsReadyAreRepublished() {
         stream.changeLeader(() -> stream.publish("s.a"));
         stream.publish("s.b");
 
@@ -21,7 +21,7 @@ final class RepublisherTest {
     }
 
     @Test
-    void aLeaderThatNeverGetsReadyRepublishesWhatItStores() {
+    void aLeaderThatNeverGetsReadyStillRepublishes() {
         stream.changeLeader(() -> {
             stream.append("s.a");
             stream.wantConsumer(LeaderFixtures.pullConsumer("c"));
@@ -37,7 +37,7 @@ final class RepublisherTest {
     }
 
     @Test
-    void whatWaitsForTheAccountIsBounded() {
+    void theBufferIsBoundedWhileTheAccountIsUnknown() {
         String subject = "s." + "a".repeat(100);
         stream.changeLeader(() -> {
             for (int block = 0; block < 20; block++) {

@@ -10,12 +10,12 @@ import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.Test;
 
-/** What acks, naks and their absence do to a delivered message. */
+/** Tests how acks, naks and ack timeouts affect a delivered message. */
 final class SettlingTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
     @Test
-    void unackedMessagesComeAgainBeforeNewOnesAndWhateverIsPending() {
+    void unackedMessagesAreRedeliveredBeforeNewOnesRegardlessOfMaxAckPending() {
         stream.consumer(pull("c").maxAckPending(2).build());
         stream.publish("s.a", "s.a", "s.a");
         stream.pull("c", "inbox", 10);
@@ -31,7 +31,7 @@ final class SettlingTest {
     }
 
     @Test
-    void aNakBringsTheMessageAgainAtOnceOrLater() {
+    void aNakRedeliversTheMessageAtOnceOrAfterADelay() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.a");
         stream.pull("c", "inbox", 10);
@@ -153,7 +153,7 @@ final class SettlingTest {
     }
 
     @Test
-    void aWorkQueueForgetsAMessageInTheEntryThatAcksIt() {
+    void aWorkQueueRemovesAMessageInTheEntryThatAcksIt() {
         LeaderHarness queue = new LeaderHarness(stream(Retention.WORK_QUEUE));
         queue.consumer(pull("c").build());
         queue.publish("s.a", "s.b", "s.c");

@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StreamLeaderTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
-    /** Otherwise an image between the two, of another leader, could still give the subject back. */
+    /** Otherwise another leader, with an image from between the two changes, could still restore the subject. */
     @Test
-    void aConsumerThatIsOnItsWayIntoTheLogIsWaitedForAndAnUnknownOneIsNot() {
+    void aRequestWaitsForAConsumerBeingCreatedButNotForAnUnknownOne() {
         LeaderHarness young = new LeaderHarness(LeaderFixtures.stream());
         List<String> served = new ArrayList<>();
         young.wantConsumer(TestConfigs.pull("coming").build());
@@ -43,7 +43,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void whatWasGivenUpReachesTheLogEvenWhereItHoldsThatConfigAlready() {
+    void aSubjectReleaseReachesTheLogEvenIfTheConfigIsUnchanged() {
         long before = stream.appliedRevision();
 
         stream.giveUp();
@@ -62,7 +62,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void aPullGetsWhatIsThereAndWaitsForTheRest() {
+    void aPullGetsTheAvailableMessagesAndWaitsForTheRest() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.b");
 
@@ -75,7 +75,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void theAckSubjectSaysWhatIsPending() {
+    void theAckSubjectCarriesThePendingCount() {
         stream.consumer(pull("c").filter("s.a").build());
         stream.publish("s.a", "s.b", "s.a", "s.a");
 
@@ -89,7 +89,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void nothingLeavesBeforeItIsRecorded() {
+    void noDeliveryIsSentBeforeItIsRecorded() {
         stream.consumer(pull("c").build());
         stream.publish("s.a");
 
@@ -118,7 +118,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void acksThatNothingFollowsAreRecordedSoon() {
+    void acksWithoutFollowingDeliveriesAreRecordedSoon() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.b");
         stream.pull("c", "inbox", 2);
@@ -145,7 +145,7 @@ final class StreamLeaderTest {
         assertThat(stream.taken()).containsExactly("inbox: s.a#1 x1", "inbox: s.b#2 x1", "inbox: s.c#3 x1");
     }
 
-    /** One command holds some two thousand deliveries: those that find no room come with the next one. */
+    /** One command holds about two thousand deliveries; those that don't fit go into the next one. */
     @Test
     void deliveriesThatFindNoRoomInAnEntryComeWithTheNext() {
         List<String> consumers = List.of("c1", "c2", "c3", "c4", "c5", "c6");
@@ -181,7 +181,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void pushDeliversWhereSomebodyListens() {
+    void aPushConsumerDeliversOnlyIfThereIsASubscriber() {
         stream.outbox.silent.add("deliver");
         stream.consumer(push("p", "deliver").build());
         stream.publish("s.a");
@@ -233,7 +233,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void headersOnlySaysThePayloadsSize() {
+    void headersOnlyReportsThePayloadSize() {
         stream.consumer(pull("c").headersOnly().build());
         stream.publish("s.abc");
         stream.pull("c", "inbox", 1);
@@ -277,7 +277,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void newAndStartSequenceBeginWhereTheySay() {
+    void deliverNewAndByStartSequenceStartAtTheRightMessage() {
         stream.publish("s.a", "s.b", "s.c");
         stream.consumer(pull("new").from(new Start(DeliverPolicy.NEW, 0, 0)).build());
         stream.consumer(pull("two")
@@ -307,7 +307,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void aPurgeMovesTheConsumerAndTellsNobody() {
+    void aPurgeMovesTheConsumerWithoutAnAdvisory() {
         stream.consumer(pull("c").build());
         stream.publish("s.a", "s.b", "s.c");
         stream.pull("c", "inbox", 1);
@@ -345,7 +345,7 @@ final class StreamLeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"100%", "4294967296", "18446744073709551615"})
-    void ackSamplingSaysHowLongItTook(String frequency) {
+    void ackSamplingReportsTheAckLatency(String frequency) {
         stream.consumer(pull("c").sampled(frequency).build());
         stream.publish("s.a");
         stream.pull("c", "inbox", 1);
@@ -358,7 +358,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void theLongestDurationsDontEndAtOnce() {
+    void theLongestDurationsDoNotExpireAtOnce() {
         stream.consumer(pull("c").inactiveAfter(Long.MAX_VALUE).build());
         stream.pull("c", "inbox", expiring(1, Long.MAX_VALUE, false));
 
@@ -379,7 +379,7 @@ final class StreamLeaderTest {
     }
 
     @Test
-    void aConsumerThatNobodyUsesIsMarked() {
+    void anUnusedConsumerIsMarkedInactive() {
         stream.consumer(pull("c").inactiveAfter(5 * SECOND).build());
         stream.pull("c", "inbox", expiring(1, 4 * SECOND, false));
         stream.pass(8 * SECOND);
@@ -408,7 +408,7 @@ final class StreamLeaderTest {
         assertThat(sent.get(30).token(8)).isEqualTo("1");
     }
 
-    /** Far from the end, deliveries tell an earlier count. */
+    /** Far from the end, deliveries report an earlier count. */
     @Test
     void aMessageThatWasRemovedAheadIsNotCountedOnceItIsPassed() {
         stream.consumer(pull("c").build());

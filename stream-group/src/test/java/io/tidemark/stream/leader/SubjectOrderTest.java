@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer that keeps the order of subjects: one message of each is with a client at a time. */
+/** Tests a consumer that keeps per-subject order: only one message of each subject is outstanding at a time. */
 final class SubjectOrderTest {
     private static TestConfigs.Draft ordered() {
         return TestConfigs.pull("c").asking("tidemark.order", "subject");
@@ -30,7 +30,7 @@ final class SubjectOrderTest {
         return stream;
     }
 
-    /** Sequences of what was delivered since the last call. */
+    /** The sequences delivered since the last call. */
     private static List<Long> delivered(LeaderHarness stream) {
         stream.settle();
         return stream.outbox.take().stream()
@@ -62,7 +62,7 @@ final class SubjectOrderTest {
     }
 
     @Test
-    void whatComesAgainComesBeforeTheNext() {
+    void aRedeliveryComesBeforeTheSubjectsNextMessage() {
         LeaderHarness stream = stream(ordered(), "s.a", "s.a", "s.b");
 
         stream.pull("c", "in", 10);
@@ -103,7 +103,7 @@ final class SubjectOrderTest {
     }
 
     @Test
-    void theOrderCanBeAskedForLater() {
+    void subjectOrderCanBeEnabledLater() {
         LeaderHarness stream = stream(TestConfigs.pull("c"), "s.a", "s.a", "s.a");
         stream.pull("c", "in", 2);
         assertThat(delivered(stream)).containsExactly(1L, 2L);
@@ -120,7 +120,10 @@ final class SubjectOrderTest {
         assertThat(delivered(stream)).containsExactly(3L);
     }
 
-    /** Acks, naks, time-outs, deletions and new leaders in any order: each subject's messages come one by one, ascending. */
+    /**
+     * With acks, naks, timeouts, deletions and leader changes in any order, each subject's messages arrive one by one,
+     * ascending.
+     */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void eachSubjectComesInOrderWhateverHappens(long seed) {

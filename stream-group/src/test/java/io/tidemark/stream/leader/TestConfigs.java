@@ -21,7 +21,7 @@ import io.tidemark.stream.model.config.StreamConfig.StreamPermissions;
 import java.util.List;
 import java.util.Map;
 
-/** Configs for tests: a stream of everything, and consumers that are said in a few words. */
+/** Configs for tests: a catch-all stream, and a concise builder for consumers. */
 public final class TestConfigs {
     private static final long SECOND = 1_000_000_000L;
 
@@ -64,7 +64,7 @@ public final class TestConfigs {
         return draft;
     }
 
-    /** A consumer being described. */
+    /** A builder for a consumer config. */
     public static final class Draft {
         private final String name;
         private AckPolicy ackPolicy = AckPolicy.EXPLICIT;
@@ -94,7 +94,7 @@ public final class TestConfigs {
             return this;
         }
 
-        /** As clients make it for reading in order. */
+        /** An ordered consumer, as clients create it. */
         public Draft ordered() {
             isOrdered = true;
             return acks(AckPolicy.NONE);
@@ -170,7 +170,7 @@ public final class TestConfigs {
             return this;
         }
 
-        /** With this in its metadata. */
+        /** Adds a metadata entry. */
         public Draft asking(String key, String value) {
             metadata = Map.of(key, value);
             return this;

@@ -17,15 +17,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random clients, operators and failures of one stream and its consumers, beside a {@link ReferenceStream}. A red seed is
- * shown with its shortest run. {@code -Dmodel.seeds=N -Dmodel.first=M} runs N others from M on.
+ * Runs random client operations, operator actions and failures on one stream and its consumers, and compares them with
+ * a {@link ReferenceStream}. A failing seed is reported with its shrunk run. {@code -Dmodel.seeds=N -Dmodel.first=M}
+ * runs N other seeds, starting at M.
  */
 final class WholeStreamModelTest {
     private static final int STEPS = 100;
     private static final List<Retention> RETENTIONS = List.of(Retention.values());
 
     @Test
-    void doesWhatTheReferenceDoes() {
+    void theStreamMatchesTheReferenceModel() {
         long first = Long.getLong("model.first", 1);
         long last = first + Long.getLong("model.seeds", 200) - 1;
         for (long seed = first; seed <= last; seed++) {
@@ -33,7 +34,7 @@ final class WholeStreamModelTest {
         }
     }
 
-    /** The seeds here have each found a fault. */
+    /** Each of these seeds has found a bug. */
     @ParameterizedTest
     @ValueSource(longs = {3170, 4055, 4144, 4364, 4455, 4457, 40_848})
     void passes(long seed) {
@@ -66,7 +67,7 @@ final class WholeStreamModelTest {
         }
     }
 
-    /** As few of the steps as still fail: ever smaller runs of them are left out. */
+    /** Shrinks a failing run by dropping ever smaller chunks of steps while it still fails. */
     private static List<ModelStep> shrunk(long seed, List<ModelStep> steps) {
         List<ModelStep> fewest = steps;
         for (int length = steps.size() / 2;

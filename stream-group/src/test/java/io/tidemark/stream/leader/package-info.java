@@ -1,4 +1,4 @@
-/** Leaders' services over a real state machine in memory, on a clock that the test moves. */
+/** Tests of the leader's services on a real in-memory state machine, with a clock that the test advances. */
 @NullMarked
 package io.tidemark.stream.leader;
 

@@ -22,7 +22,7 @@ import io.tidemark.stream.model.subject.SubjectTransform;
 import java.util.List;
 import java.util.Map;
 
-/** Configs in which no field has its default: what a codec forgets, shows. */
+/** Configs in which no field has its default value, so that a field that a codec omits is noticed. */
 public final class SampleConfigs {
     public static final StreamConfig STREAM = new StreamConfig(
             "ORDERS",

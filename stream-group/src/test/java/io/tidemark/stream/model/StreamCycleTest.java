@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Streams that copy each other; what is refused was compared with nats-server. */
+/** Tests cycles of mirrors and sources; the rejected cases were compared with nats-server. */
 final class StreamCycleTest {
     private final Map<String, StreamConfig> streams = new HashMap<>();
 

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The map beside a plain one. */
+/** Compares the tracked map with a plain one. */
 final class TrackedMapTest {
     private static final int ENTRIES = 1000;
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void whatIsDifferentIsKnownFromEachEarlierMap(long seed) {
+    void theDifferenceFromEachEarlierMapIsKnown(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<TrackedMap<Integer, Integer>> all = new ArrayList<>(List.of(TrackedMap.empty()));
         for (int step = 0; step < 300; step++) {
-            // Some follow one that others have followed already.
+            // Some maps branch off a map that already has successors.
             int back = random.nextInt(4) == 0 ? random.nextInt(Math.min(all.size(), 5)) : 0;
             TrackedMap<Integer, Integer> before = all.get(all.size() - 1 - back);
             int key = random.nextInt(50);
@@ -44,7 +44,7 @@ final class TrackedMapTest {
     }
 
     @Test
-    void aFewChangesAreKnownWithoutALookAtEveryEntry() {
+    void aFewChangesAreFoundWithoutScanningEveryEntry() {
         TrackedMap<Integer, Integer> map = TrackedMap.empty();
         for (int i = 0; i < ENTRIES; i++) {
             map = map.with(i, i);

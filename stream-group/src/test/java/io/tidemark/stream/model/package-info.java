@@ -1,4 +1,4 @@
-/** Tests of the rules, one row per rule. */
+/** Tests of the model's validation rules and codecs, with one table row per rule. */
 @NullMarked
 package io.tidemark.stream.model;
 

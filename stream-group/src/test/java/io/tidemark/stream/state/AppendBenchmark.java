@@ -13,7 +13,7 @@ import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.MessageBlock;
 
-/** How fast appends are applied on one thread: a main, not a test. Prints messages per second. */
+/** Measures how fast appends are applied on one thread, and prints messages per second. A main class, not a test. */
 final class AppendBenchmark {
     private static final int BLOCK = 500;
 

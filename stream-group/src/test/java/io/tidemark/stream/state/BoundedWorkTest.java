@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a command touches doesn't grow with what the stream has held. */
+/** The number of rows that a command touches doesn't grow with the stream's history. */
 final class BoundedWorkTest {
     private static final int ROUNDS = 3000;
     private static final int MANY = 80_000;
@@ -54,7 +54,7 @@ final class BoundedWorkTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("removals")
-    void aPublishThatRemovesCostsTheSameForEver(String name, String option, IntFunction<String> subjectOf) {
+    void aPublishThatRemovesHasConstantCost(String name, String option, IntFunction<String> subjectOf) {
         configure(option).accept(this);
         long early = 0;
         long late = 0;
@@ -69,7 +69,7 @@ final class BoundedWorkTest {
         assertThat(late).isLessThanOrEqualTo(early);
     }
 
-    /** As jobs are acked behind some that nobody finishes: so many at a time, the newest first. */
+    /** Models jobs that are acked after some that are never finished: {@code atOnce} at a time, newest first. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 50})
     void removingTheLastOfASubjectDoesNotWalkOverThoseRemovedBefore(int atOnce) {
@@ -156,7 +156,7 @@ final class BoundedWorkTest {
             stream.timeNanos += StreamHarness.SECOND / 10;
             publish("b", "NATS/1.0\r\nNats-Msg-Id: " + i + "\r\n\r\n");
             long rows = stream.rows.take();
-            // The most costly publish of each stretch: one in some dozens reads ahead for the others.
+            // The most expensive publish of each interval: one in a few dozen reads ahead for the others.
             if (i >= 200 && i < 300) {
                 early = Math.max(early, rows);
             } else if (i >= ROUNDS - 100) {
@@ -166,7 +166,7 @@ final class BoundedWorkTest {
         assertThat(late).isLessThanOrEqualTo(early);
     }
 
-    /** What each does to {@code MANY} messages, and how many it leaves. */
+    /** Each command's action on {@code MANY} messages, and how many messages it leaves. */
     static Stream<Arguments> commands() {
         return Stream.of(
                 Arguments.of("purge", "", purge("", 0, 0), 0),
@@ -220,7 +220,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void theOldestOfManySubjectsGoInOneCommandAndLeaveNoRows() {
+    void theOldestOfManySubjectsAreRemovedInOneCommandAndLeaveNoRows() {
         configure("").accept(this);
         fill(BLOCK);
 
@@ -238,7 +238,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void aPurgeIntoTheMiddleOfABlockCountsNoSubjectAnew() {
+    void aPurgeIntoTheMiddleOfABlockRecountsNoSubject() {
         configure("").accept(this);
         fill(BLOCK);
 
@@ -249,7 +249,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void aFilteredConsumerWithoutAcksLetsGoOfAllThatItHasRead() {
+    void aFilteredConsumerWithoutAcksReleasesAllMessagesItHasRead() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(
                 Configs.withAcks(Configs.consumer("fast", List.of("a.0")), ConsumerConfig.AckPolicy.NONE, -1)));
@@ -264,7 +264,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void whatOnlyADeletedConsumerNeededGoesAtOnce() {
+    void messagesThatOnlyADeletedConsumerNeededAreRemovedAtOnce() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(Configs.consumer("all", List.of())));
         stream.apply(stream.nextConsumer(
@@ -281,7 +281,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void aConsumerThatNeedsNothingComesAndGoesWithoutALookAtTheMessages() {
+    void aConsumerThatNeedsNothingIsCreatedAndDeletedWithoutReadingMessages() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(Configs.consumer("all", List.of())));
         fill();
@@ -302,7 +302,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void aConsumerWithoutAcksThatHasReadMuchLetsItGoInSteps() {
+    void aConsumerWithoutAcksReleasesManyReadMessagesIncrementally() {
         configure("retention=interest").accept(this);
         stream.apply(stream.nextConsumer(
                 Configs.withAcks(Configs.consumer("fast", List.of()), ConsumerConfig.AckPolicy.NONE, -1)));
@@ -317,7 +317,7 @@ final class BoundedWorkTest {
     }
 
     @Test
-    void aPurgeLooksAtNoMoreThanItRemovesWhereMessagesAreMissing() {
+    void aPurgeOverGapsReadsNoMoreThanItRemoves() {
         StreamHarness small = new StreamHarness(50);
         small.apply(small.nextConfigure(Configs.of("S")));
         for (int i = 0; i < ROUNDS; i++) {
@@ -352,18 +352,18 @@ final class BoundedWorkTest {
         }
     }
 
-    /** Lets the stream free what is left, as its leader does. */
+    /** Lets the stream free the remaining messages, as its leader does. */
     private void boundedSteps() {
         assertBounded();
-        while (stream.effects.contains(new StreamEffect.FreeNeeded(StreamHarness.STREAM))) {
-            stream.apply(new StreamCommand.Free(10_000));
+        while (stream.effects.contains(new StreamEffect.MaintenanceNeeded(StreamHarness.STREAM))) {
+            stream.apply(new StreamCommand.Maintain(10_000));
             assertBounded();
         }
     }
 
-    /** More messages than one step looks at are there. */
+    /** The stream holds more messages than one step examines. */
     private void assertNothingIsLeftToDo() {
-        assertThat(stream.effects).doesNotContain(new StreamEffect.FreeNeeded(StreamHarness.STREAM));
+        assertThat(stream.effects).doesNotContain(new StreamEffect.MaintenanceNeeded(StreamHarness.STREAM));
     }
 
     private void assertBounded() {

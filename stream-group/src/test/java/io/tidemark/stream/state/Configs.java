@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Stream configs by the names that the API gives their fields: {@code max_msgs=3}. */
+/** Builds stream configs from the API's field names, such as {@code max_msgs=3}. */
 public final class Configs {
     private Configs() {}
 
@@ -38,7 +38,7 @@ public final class Configs {
         return draft.build();
     }
 
-    /** What may be said of a stream here. */
+    /** The stream settings that these tests can set. */
     private static final class Draft {
         private final String name;
         private List<String> subjects = List.of("a.>", "b", "c");

@@ -36,14 +36,16 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The laws of state machines, with generated commands of consumers among those of messages. */
+/**
+ * Checks the state machine's determinism and invariants with generated consumer commands mixed with message commands.
+ */
 final class ConsumerLawsTest {
     private static final List<String> SUBJECTS = List.of("a.1", "a.2", "b");
     private static final List<List<String>> FILTERS = List.of(List.of(), List.of("a.>"), List.of("b"), List.of("a.1"));
     private static final int STEPS = 150;
     private static final int CONSUMERS = 3;
 
-    /** Deliveries skip a message at the seeds 46 and 111; at 101 one is given up as older logs did it. */
+    /** With seeds 46 and 111, deliveries skip a message; with 101, a message is given up on as in older logs. */
     static LongStream seeds() {
         return LongStream.concat(
                         LongStream.rangeClosed(1, Integer.getInteger("seeds", 30)), LongStream.of(46, 101, 111))
@@ -52,7 +54,7 @@ final class ConsumerLawsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void sameLogGivesSameBytesWhereverItIsReopenedOrCopied(long seed) {
+    void sameLogGivesSameBytesWheneverItIsReopenedOrCopied(long seed) {
         Generated generated = new Generated(seed);
         StreamHarness reopened = new StreamHarness();
         StreamHarness copied = new StreamHarness();
@@ -123,15 +125,17 @@ final class ConsumerLawsTest {
 
     private record Logged(Position position, StreamCommand command, StreamReply reply) {}
 
-    /** A stream with consumers that is sent random commands, most of them sensible, and what is known of it beside. */
+    /**
+     * A stream with consumers that receives random, mostly valid commands, and the expected state tracked alongside.
+     */
     private static final class Generated {
         private final SplittableRandom random;
         private final StreamHarness stream = new StreamHarness();
         private final Retention retention;
-        /** By consumer: what was acked since it was made. */
+        /** By consumer: the sequences acked since it was created. */
         private final Map<String, Set<Long>> acked = new TreeMap<>();
 
-        /** Messages that a generated delivery has jumped over. No leader does that, so no command looks at them again. */
+        /** Messages that a generated delivery has skipped. No real leader does that, so no command revisits them. */
         private final Set<Long> skipped = new TreeSet<>();
 
         private long index;
@@ -189,7 +193,7 @@ final class ConsumerLawsTest {
                 case 5 ->
                     stream.nextFrame(new FrameOperation.Purge(
                             random.nextBoolean() ? "" : "a.1", random.nextBoolean() ? random.nextInt(40) : 0, 0));
-                case 6 -> new StreamCommand.Free(5);
+                case 6 -> new StreamCommand.Maintain(5);
                 case 7, 8, 9, 10 -> stream.nextFrame(new FrameOperation.Append(block()));
                 default -> progress();
             };
@@ -294,7 +298,7 @@ final class ConsumerLawsTest {
             }
         }
 
-        /** {@code delivered} says how far each consumer is: a command may name one twice. */
+        /** {@code delivered} tracks each consumer's position, because a command may name a consumer twice. */
         private void note(ConsumerProgress progress, ConsumerOutcome outcome, Map<String, Long> delivered) {
             Set<Long> known = acked.computeIfAbsent(progress.consumerId(), id -> new TreeSet<>());
             for (Settlement settlement : progress.settlements()) {
@@ -401,7 +405,7 @@ final class ConsumerLawsTest {
         private static boolean needs(ConsumerSnapshot consumer, long sequence, String subject) {
             boolean isPending = consumer.pending().stream().anyMatch(each -> each.streamSequence() == sequence);
             boolean isAhead = sequence > consumer.position().deliveredStream();
-            // Given up: kept for a late ack, as nats-server does.
+            // Given up on, but kept for a late ack, as in nats-server.
             boolean isGivenUp = consumer.config().maxDeliver() > 0;
             return SubjectFilter.of(consumer.config().filterSubjects()).matches(subject)
                     && (isPending || isAhead || isGivenUp);

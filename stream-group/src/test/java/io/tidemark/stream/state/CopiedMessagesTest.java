@@ -25,17 +25,17 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the messages of sources, mirrors and backups do to the stream that gets them. */
+/** Tests how messages from sources, mirrors and backups affect the receiving stream. */
 final class CopiedMessagesTest {
     private static final String RESTORING = "subjects=" + StreamOriginRules.FILLING_SUBJECTS + "id";
 
     private final StreamHarness stream = new StreamHarness();
-    private ApplyVersion rules = ApplyVersion.CURRENT;
+    private ApplyVersion applyVersion = ApplyVersion.CURRENT;
     private long index;
     private long taken;
 
     @Test
-    void aSourcedRollUpLeavesAStreamAloneThatForbidsThem() {
+    void aSourcedRollUpIsIgnoredByAStreamThatForbidsRollUps() {
         configure();
         take("b", "1");
         take("c", "2", "Nats-Rollup: all");
@@ -47,8 +47,8 @@ final class CopiedMessagesTest {
     }
 
     @Test
-    void anOlderEntryRollsUpAndKeepsItsSubjectAsItDid() {
-        rules = ApplyVersion.UP_TO_FORMAT_5;
+    void anEntryOfAnOlderVersionStillRollsUpAndKeepsItsSubject() {
+        applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         configure("subject_transform=c=>d");
         take("b", "1");
         take("c", "2", "Nats-Rollup: all");
@@ -57,7 +57,7 @@ final class CopiedMessagesTest {
     }
 
     @Test
-    void aMirrorRollsUpWhereThatIsPermitted() {
+    void aMirrorRollsUpIfThatIsPermitted() {
         configure();
         place(1, "b");
         place(2, "b", "Nats-Rollup: sub");
@@ -80,7 +80,7 @@ final class CopiedMessagesTest {
     }
 
     @Test
-    void aCounterAddsWhatItsSourcesHaveGrownBy() {
+    void aCounterAddsTheIncrementsOfItsSources() {
         configure("allow_msg_counter=true", "subject_transform=a\"<=>c");
         count("c", 5);
         count("a\"<", 2);
@@ -96,18 +96,18 @@ final class CopiedMessagesTest {
     }
 
     @Test
-    void whatAnOlderBuildHasCountedIsNotCountedAgain() {
-        rules = ApplyVersion.UP_TO_FORMAT_5;
+    void incrementsCountedByAnOlderBuildAreNotCountedAgain() {
+        applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         configure("allow_msg_counter=true");
         count("c", 1);
-        rules = ApplyVersion.CURRENT;
+        applyVersion = ApplyVersion.CURRENT;
         count("c", 2);
 
         assertThat(stored()).endsWith("2 c " + sum(2));
     }
 
     @Test
-    void aCounterRefusesWhatIsNoSum() {
+    void aCounterRejectsMessagesThatAreNotCounterValues() {
         configure("allow_msg_counter=true");
 
         assertThat(take("c", "text", "Nats-Incr: 1"))
@@ -115,7 +115,7 @@ final class CopiedMessagesTest {
     }
 
     @Test
-    void nothingIsDueBeforeARestoreIsWhole() {
+    void nothingIsDueBeforeARestoreIsComplete() {
         configure("allow_msg_schedules=true", "allow_msg_ttl=true", "subject_delete_marker_ttl=1", RESTORING);
         place(1, "a.1", "Nats-TTL: 1");
         place(2, "b", "Nats-Schedule: @every 1s", "Nats-Schedule-Target: c");
@@ -150,7 +150,7 @@ final class CopiedMessagesTest {
 
     private void freeLater() {
         stream.timeNanos += 5 * StreamHarness.SECOND;
-        apply(new StreamCommand.Free(100));
+        apply(new StreamCommand.Maintain(100));
     }
 
     private void count(String subject, int sum) {
@@ -165,12 +165,12 @@ final class CopiedMessagesTest {
         taken++;
         String[] marked = Arrays.copyOf(headers, headers.length + 1);
         marked[headers.length] = SourceHeader.HEADER + ": O " + taken + " > > " + subject;
-        return apply(new StreamCommand.Take(
+        return apply(new StreamCommand.AppendSourced(
                 "O", taken - 1, block(subject, payload, marked).build(), taken, "", true));
     }
 
     private void place(long sequence, String subject, String... headers) {
-        apply(new StreamCommand.Place(
+        apply(new StreamCommand.AppendAtSequences(
                 block(subject, "x", headers).at(stream.timeNanos).build(),
                 List.of(new SequenceRange(sequence, sequence)),
                 0));
@@ -185,7 +185,8 @@ final class CopiedMessagesTest {
 
     private StreamReply apply(StreamCommand command) {
         return stream.apply(
-                new Position(++index, 1, 1, stream.timeNanos), new StreamEntry(StreamHarness.STREAM, command, rules));
+                new Position(++index, 1, 1, stream.timeNanos),
+                new StreamEntry(StreamHarness.STREAM, command, applyVersion));
     }
 
     private List<String> stored() {

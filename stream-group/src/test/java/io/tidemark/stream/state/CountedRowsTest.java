@@ -19,12 +19,12 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What is done often touches only the rows that it needs. */
+/** Frequent operations touch only the rows that they need. */
 final class CountedRowsTest {
     private final StreamHarness stream = new StreamHarness(50);
 
     @Test
-    void theFirstEvictionBehindACutCountsNoSubject() {
+    void theFirstEvictionAfterATruncationCountsNoSubject() {
         stream.configure();
         fill(400);
         stream.configure("max_msgs=2000");
@@ -38,7 +38,7 @@ final class CountedRowsTest {
     }
 
     @Test
-    void aNewSubjectCostsNoMoreOnceACutIsSwept() {
+    void aNewSubjectCostsNoMoreOnceATruncationIsSwept() {
         stream.configure();
         fill(40);
         stream.publish(10, i -> "a.early." + i);
@@ -88,7 +88,7 @@ final class CountedRowsTest {
     }
 
     @Test
-    void idsAreForgottenUnread() {
+    void messageIdsExpireWithoutBeingRead() {
         stream.configure("duplicate_window=10");
         publishIds(0, 1);
         stream.timeNanos += StreamHarness.SECOND;
@@ -102,7 +102,7 @@ final class CountedRowsTest {
     }
 
     @Test
-    void anIdThatWasTakenAgainOutlivesItsFirstRow() {
+    void aReusedMessageIdOutlivesItsFirstRow() {
         stream.configure("duplicate_window=10");
         for (int id = 0; id < 5; id++) {
             publishIds(id, 1);
@@ -111,15 +111,15 @@ final class CountedRowsTest {
         stream.timeNanos += 10 * StreamHarness.SECOND;
         assertThat(publishIds(4, 1)).isEqualTo(1);
 
-        stream.apply(new StreamCommand.Free(50));
+        stream.apply(new StreamCommand.Maintain(50));
 
         assertThat(publishIds(4, 1)).isZero();
     }
 
     @Test
-    void putsWriteARowForEachKeyAndLeaveWhatOlderRulesLeave() {
+    void putsWriteOneRowPerKeyAndLeaveTheSameStateAsOlderVersions() {
         StreamHarness older = new StreamHarness(50);
-        older.rules = ApplyVersion.UP_TO_FORMAT_5;
+        older.applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         for (StreamHarness each : List.of(stream, older)) {
             each.configure("max_msgs_per_subject=1");
             each.publish(120, i -> "a." + i);
@@ -128,8 +128,8 @@ final class CountedRowsTest {
 
         assertThat(stream.rows.take()).isLessThan(115);
         assertThat(older.rows.take()).isGreaterThan(500);
-        // The first append under the current rules sets a flag in the totals.
-        older.rules = ApplyVersion.CURRENT;
+        // The first append under the current apply version sets a flag in the totals.
+        older.applyVersion = ApplyVersion.CURRENT;
         List.of(stream, older).forEach(each -> each.publish(1, i -> "b"));
         assertThat(stream.dump()).isEqualTo(older.dump());
     }

@@ -13,7 +13,10 @@ import io.tidemark.stream.state.read.StreamReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A filter that covers all of a stream's subjects is no filter, as long as the stream holds no others. */
+/**
+ * A filter that covers all of a stream's subjects is treated as no filter, as long as the stream holds no other
+ * subjects.
+ */
 final class CoveringFilterTest {
     private static final SubjectFilter COVERING = SubjectFilter.of("a.>");
 
@@ -35,7 +38,7 @@ final class CoveringFilterTest {
     }
 
     @Test
-    void whatIsNearIsFoundWithoutAWalkOverSubjectsAndWhatIsFarIsFoundToo() {
+    void nearbyMessagesAreFoundWithoutASubjectScanAndDistantOnesAreFoundToo() {
         configure("a.>");
         publish("a.rare.0");
         for (int i = 2; i <= 2000; i++) {
@@ -58,7 +61,7 @@ final class CoveringFilterTest {
     }
 
     @Test
-    void leavesOutWhatWasStoredUnderFormerSubjects() {
+    void excludesMessagesStoredUnderFormerSubjects() {
         configure("a.*,b");
         publish("b");
         configure("a.*");
@@ -69,9 +72,9 @@ final class CoveringFilterTest {
     }
 
     @Test
-    void leavesOutWhatCameFromElsewhere() {
+    void excludesMessagesCopiedFromOtherStreams() {
         configure("a.*");
-        stream.apply(new StreamCommand.Place(block("elsewhere"), List.of(new SequenceRange(1, 1)), 1));
+        stream.apply(new StreamCommand.AppendAtSequences(block("elsewhere"), List.of(new SequenceRange(1, 1)), 1));
         publish("a.1");
 
         assertThat(stream.reader().count(COVERING, 1)).isEqualTo(1);
@@ -79,7 +82,7 @@ final class CoveringFilterTest {
     }
 
     @Test
-    void leavesOutWhatWasStoredUnderOtherSubjectsThanItCame() {
+    void excludesMessagesStoredUnderTransformedSubjects() {
         StreamConfig config = Configs.with(Configs.of("S"), "subjects", "a.*");
         stream.apply(stream.nextConfigure(Configs.with(config, "subject_transform", "a.*=>b.{{wildcard(1)}}")));
         publish("a.1");

@@ -22,7 +22,7 @@ final class ExtremeMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"1970-01-01T00:00:00Z, 2", "0001-01-01T00:00:00Z, 2", "9999-12-31T23:59:59Z, 1"})
-    void aScheduleForAnyTimeFiresOnlyIfThatIsOver(String time, long lastSequence) {
+    void aScheduleForAnyTimeFiresOnlyIfThatTimeHasPassed(String time, long lastSequence) {
         stream.configure("allow_msg_schedules=true");
 
         publish("b", "Nats-Schedule: @at " + time + "\r\nNats-Schedule-Target: c\r\n", "x");
@@ -37,11 +37,11 @@ final class ExtremeMessagesTest {
         stream.configure("allow_msg_schedules=true");
         publish("b", AT_THE_EPOCH, "x".repeat(1000));
 
-        stream.apply(new StreamCommand.Free(100, List.of(), 999));
+        stream.apply(new StreamCommand.Maintain(100, List.of(), 999));
         assertThat(stream.reader().lastSequence()).isEqualTo(1);
 
         stream.timeNanos += 2 * StreamHarness.SECOND;
-        stream.apply(new StreamCommand.Free(100, List.of(), 2000));
+        stream.apply(new StreamCommand.Maintain(100, List.of(), 2000));
         assertThat(stream.reader().lastSequence()).isEqualTo(2);
     }
 
@@ -69,7 +69,7 @@ final class ExtremeMessagesTest {
     }
 
     @Test
-    void anExpectationSearchesOnlySoManySubjects() {
+    void anExpectationSearchesABoundedNumberOfSubjects() {
         stream.configure();
         int last = PublishValidator.MAX_SEARCHED_SUBJECTS + 2;
         stream.publish(last - 1, i -> "a.many." + i);
@@ -99,8 +99,8 @@ final class ExtremeMessagesTest {
     void aDeadLetterObeysTheSizeLimitOfItsTarget() {
         stream.configure("max_msg_size=10");
 
-        StreamReply reply = stream.apply(
-                new StreamCommand.Receive("other", List.of(new SequenceRange(1, 1)), message("b", "", "x".repeat(11))));
+        StreamReply reply = stream.apply(new StreamCommand.ReceiveDeadLetters(
+                "other", List.of(new SequenceRange(1, 1)), message("b", "", "x".repeat(11))));
 
         assertThat(reply).asString().contains("MESSAGE_TOO_LARGE");
         assertThat(stream.reader().lastSequence()).isZero();

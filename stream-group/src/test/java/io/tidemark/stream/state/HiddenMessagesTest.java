@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands decide as if the messages were gone that an unfinished removal hides. */
+/** Commands treat the messages that an unfinished removal hides as already removed. */
 final class HiddenMessagesTest {
     private static final String EXPECTS = "Nats-Expected-Last-Subject-Sequence: ";
 
@@ -41,14 +41,14 @@ final class HiddenMessagesTest {
 
     @Test
     void aPurgeKeepsVisibleMessagesOfBlocksThatAwaitRepair() {
-        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
+        stream.applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure();
         for (int i = 0; i < 3; i++) {
             put("a.stays", "Any: thing", 1);
         }
-        stream.apply(new StreamCommand.Free(10));
+        stream.apply(new StreamCommand.Maintain(10));
         stream.publish(100, i -> "a.goes");
-        stream.rules = ApplyVersion.CURRENT;
+        stream.applyVersion = ApplyVersion.CURRENT;
         begin("a.goes");
         assertThat(stream.reader().awaitsRepair()).isTrue();
 
@@ -85,7 +85,7 @@ final class HiddenMessagesTest {
     }
 
     @Test
-    void aKeyThatWasCutOffIsCreatedOnceUnderALoweredLimit() {
+    void aTruncatedKeyIsCreatedOnceUnderALoweredLimit() {
         stream.configure();
         stream.publish(30, i -> "c");
         stream.publish(100, i -> "b");
@@ -98,7 +98,7 @@ final class HiddenMessagesTest {
     }
 
     @Test
-    void aCounterBeginsAnew() {
+    void aCounterWhoseValueIsHiddenRestarts() {
         stream.configure("allow_msg_counter=true");
         put("c", "Nats-Incr: +1", 50);
         begin("c");
@@ -110,7 +110,7 @@ final class HiddenMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"c, 0", "*, 1", ">, 1"})
-    void anExpectationOfOtherSubjectsMeetsTheLastVisible(String filter, int last) {
+    void anExpectationOnOtherSubjectsUsesTheLastVisibleMessage(String filter, int last) {
         hideAllButTheFirst();
 
         put("a.1", EXPECTS + last + "\r\nNats-Expected-Last-Subject-Sequence-Subject: " + filter, 1);
@@ -119,7 +119,7 @@ final class HiddenMessagesTest {
     }
 
     @Test
-    void aConsumerBeginsWithTheLastVisible() {
+    void aConsumerStartsAtTheLastVisibleMessage() {
         hideAllButTheFirst();
 
         stream.apply(stream.nextConsumer(
@@ -168,21 +168,21 @@ final class HiddenMessagesTest {
 
     @Test
     void aRollUpThatFormat5LeftUnfinishedIsHidden() {
-        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
+        stream.applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure("allow_rollup_hdrs=true");
         stream.publish(50, i -> "c");
         put("c", "Nats-Rollup: sub", 1);
         stream.reopen();
         assertThat(stream.visible()).containsExactly(51L);
 
-        stream.rules = ApplyVersion.CURRENT;
+        stream.applyVersion = ApplyVersion.CURRENT;
         stream.publish(1, i -> "b");
         assertThat(stream.visible()).containsExactly(51L, 52L);
     }
 
     @Test
     void anEntryOfFormat5DecidesAsItsBuildDid() {
-        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
+        stream.applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         stream.configure();
         stream.publish(50, i -> "c");
         stream.frame(new Purge("c", 0, 0));
@@ -213,7 +213,7 @@ final class HiddenMessagesTest {
 
     private void passTwoSeconds() {
         stream.timeNanos += 2 * StreamHarness.SECOND;
-        stream.apply(new StreamCommand.Free(10));
+        stream.apply(new StreamCommand.Maintain(10));
     }
 
     private String payload(long sequence) {

@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What goes for its age or for lost interest can't be read from the first step on, and no more than that is hidden. */
+/**
+ * Messages that are being removed for their age or for lack of interest are hidden from the first step on, and no
+ * others are.
+ */
 final class PendingExpiryTest {
     private final StreamHarness stream = new StreamHarness(10);
 
     @Test
-    void whatIsTooOldIsHiddenAndWhatHasNoAgeIsNot() {
+    void expiredMessagesAreHiddenButThoseThatNeverExpireAreNot() {
         expire();
 
         assertThat(stream.visible()).containsExactly(1L, 52L);
@@ -37,7 +40,7 @@ final class PendingExpiryTest {
 
     /** Replicas of earlier builds apply the same entries. */
     @Test
-    void applyDecidesByWhatIsStored() {
+    void applyDecidesByTheStoredMessages() {
         expire();
 
         put("a.1", "Nats-Expected-Last-Subject-Sequence: 51");
@@ -46,7 +49,7 @@ final class PendingExpiryTest {
     }
 
     @Test
-    void whatOnlyADeletedConsumerNeededIsHidden() {
+    void messagesThatOnlyADeletedConsumerNeededAreHidden() {
         stream.configure("retention=interest");
         stream.apply(stream.nextConsumer(Configs.consumer("goes", List.of())));
         stream.apply(
@@ -58,26 +61,26 @@ final class PendingExpiryTest {
                 List.of(),
                 delivered.stream().map(each -> new Delivery(each, each, 1)).toList());
         long pending = 131;
-        long givenUp = 201;
+        long exhausted = 201;
         progress(
                 delivered.stream()
                         .filter(each -> each != pending)
                         .map(each -> new Settlement(
-                                each == givenUp ? Settlement.Kind.SET_ASIDE : Settlement.Kind.ACK, each, -1))
+                                each == exhausted ? Settlement.Kind.SET_ASIDE : Settlement.Kind.ACK, each, -1))
                         .toList(),
                 List.of());
 
         stream.apply(stream.nextRemoval("goes"));
 
-        assertThat(stream.visible()).containsExactly(pending, givenUp, 299L);
+        assertThat(stream.visible()).containsExactly(pending, exhausted, 299L);
         assertThat(forClients().find(300)).isNull();
         assertThat(forClients().last(SubjectFilter.of("c"))).isNull();
-        assertThat(forClients().lastSequence(SubjectFilter.ALL, 298)).isEqualTo(givenUp);
+        assertThat(forClients().lastSequence(SubjectFilter.ALL, 298)).isEqualTo(exhausted);
         assertSweepLeavesWhatIsVisible();
     }
 
     @Test
-    void theLastOfASubjectIsFoundWithoutAWalkOverWhatNobodyNeeds() {
+    void theLastOfASubjectIsFoundWithoutScanningUnneededMessages() {
         stream.configure("retention=interest");
         stream.apply(stream.nextConsumer(Configs.consumer("goes", List.of())));
         stream.apply(stream.nextConsumer(Configs.consumer("stays", List.of("b"))));

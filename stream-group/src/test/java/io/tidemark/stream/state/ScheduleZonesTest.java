@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicas go by the time zones of the leader's JVM, whichever their own one knows. */
+/** Replicas use the time zone rules of the leader's JVM, regardless of those in their own JVM. */
 final class ScheduleZonesTest {
     private static final String BERLIN = "Europe/Berlin";
     private static final long DAY = 86_400 * SECOND;
     private static final long NEXT_UTC_MIDNIGHT = (START_NANOS / DAY + 1) * DAY;
     private static final long BERLIN_MIDNIGHT = NEXT_UTC_MIDNIGHT - 3600 * SECOND;
 
-    /** No JVM knows it. */
+    /** A zone that no JVM knows. */
     private static final ZoneOffsets ATLANTIS =
             new ZoneOffsets("Ocean/Atlantis", List.of(new ZoneOffsets.Period(0, -600)));
 
@@ -40,8 +40,8 @@ final class ScheduleZonesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FORMAT_6", "FORMAT_7"})
-    void aZoneThatOnlyTheLeaderKnowsIsTaken(ApplyVersion rules) {
-        stream.rules = rules;
+    void aZoneThatOnlyTheLeaderKnowsIsTaken(ApplyVersion applyVersion) {
+        stream.applyVersion = applyVersion;
 
         stream.apply(publish(atMidnight(ATLANTIS.name())), List.of(ATLANTIS));
 
@@ -51,8 +51,8 @@ final class ScheduleZonesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FORMAT_6", "FORMAT_7"})
-    void aZoneThatOnlyTheReplicaKnowsIsRefused(ApplyVersion rules) {
-        stream.rules = rules;
+    void aZoneThatOnlyTheReplicaKnowsIsRefused(ApplyVersion applyVersion) {
+        stream.applyVersion = applyVersion;
 
         assertThat(stream.apply(publish(atMidnight(BERLIN)), List.of(ZoneOffsets.unknown(BERLIN))))
                 .asString()
@@ -62,19 +62,19 @@ final class ScheduleZonesTest {
 
     @Test
     void aScheduleOfAnOlderBuildFiresAtBothLevels() {
-        stream.rules = ApplyVersion.FORMAT_6;
+        stream.applyVersion = ApplyVersion.FORMAT_6;
         stream.apply(publish(atMidnight(BERLIN)), List.of());
         stream.timeNanos = BERLIN_MIDNIGHT;
-        stream.apply(new StreamCommand.Free(10), List.of());
+        stream.apply(new StreamCommand.Maintain(10), List.of());
         assertThat(stream.visible()).containsExactly(1L, 2L);
 
-        stream.rules = ApplyVersion.FORMAT_7;
+        stream.applyVersion = ApplyVersion.FORMAT_7;
         stream.timeNanos += DAY;
-        stream.apply(new StreamCommand.Free(10));
+        stream.apply(new StreamCommand.Maintain(10));
         assertThat(stream.neededZones()).containsExactly(BERLIN);
         assertThat(stream.visible()).containsExactly(1L, 2L);
 
-        stream.apply(new StreamCommand.Free(10, List.of(BERLIN)));
+        stream.apply(new StreamCommand.Maintain(10, List.of(BERLIN)));
         assertThat(stream.visible()).containsExactly(1L, 2L, 3L);
         assertThat(stream.reader().nextDueAtNanos()).isEqualTo(BERLIN_MIDNIGHT + 2 * DAY);
     }
@@ -87,7 +87,7 @@ final class ScheduleZonesTest {
         assertThat(stream.visible()).containsExactly(1L);
 
         stream.timeNanos += 60 * SECOND;
-        stream.apply(new StreamCommand.Free(10, List.of(ATLANTIS.name())), List.of(ATLANTIS));
+        stream.apply(new StreamCommand.Maintain(10, List.of(ATLANTIS.name())), List.of(ATLANTIS));
         assertThat(stream.visible()).containsExactly(1L, 2L);
     }
 
@@ -106,7 +106,7 @@ final class ScheduleZonesTest {
     @Test
     void zonesAreReadBack() {
         StreamEntry entry =
-                Proposals.entry(STREAM, new StreamCommand.Free(10, List.of(BERLIN, "No/Where")), () -> START_NANOS);
+                Proposals.entry(STREAM, new StreamCommand.Maintain(10, List.of(BERLIN, "No/Where")), () -> START_NANOS);
 
         assertThat(entry.zones()).extracting(ZoneOffsets::isKnown).containsExactly(true, false);
         assertThat(StreamCodec.decodeEntry(entry.atLevel(7).encode())).isEqualTo(entry.atLevel(7));

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Several streams in one group: they come, go and fail alone. */
+/** Tests several streams in one group: each is added, removed and fails independently. */
 final class SharedGroupTest {
     private static final int ONE = 1;
     private static final int OTHER = 2;
@@ -52,7 +52,7 @@ final class SharedGroupTest {
     }
 
     @Test
-    void aDroppedStreamLeavesNothingAndTheOtherEverything() {
+    void droppingAStreamRemovesAllItsRowsAndNoneOfTheOthers() {
         apply(new StreamEntry(ONE, new StreamCommand.Drop(7)));
 
         assertThat(rows(store, ONE)).isEmpty();
@@ -61,7 +61,7 @@ final class SharedGroupTest {
     }
 
     @Test
-    void whoHasAnOldImageDoesNotBringADroppedStreamBack() {
+    void aLeaderWithAnOldImageDoesNotBringADroppedStreamBack() {
         apply(new StreamEntry(ONE, new StreamCommand.Drop(7)));
         machine.open(store);
 
@@ -89,7 +89,7 @@ final class SharedGroupTest {
     }
 
     @Test
-    void whatAStreamTakesAlongIsAllThatTheGroupHoldsOfIt() {
+    void aSplitCopiesAllOfTheStreamsRows() {
         List<String> before = rows(store, ONE);
         apply(new StreamEntry(ONE, new StreamCommand.Leave()));
         assertThat(apply(publish(ONE, "a.1"), configure(ONE, 9)))
@@ -117,7 +117,7 @@ final class SharedGroupTest {
     }
 
     @Test
-    void aStreamThatHasLostItsConfigIsNotBegunAnew() {
+    void aStreamThatHasLostItsConfigIsNotRecreated() {
         WriteBatch batch = store.batch();
         batch.delete(StreamTables.STATE, StreamTables.stateKey(ONE, StreamTables.CONFIGURE_ROW));
         store.write(batch);
@@ -166,7 +166,7 @@ final class SharedGroupTest {
                         .build()));
     }
 
-    /** Each from a proposer of its own. */
+    /** Each frame comes from its own proposer. */
     private StreamEntry frame(int stream, FrameOperation operation) {
         return new StreamEntry(
                 stream, new StreamCommand.Frame(new ProposerId(1, 1, ++number), 1, 4, Long.MAX_VALUE, operation));

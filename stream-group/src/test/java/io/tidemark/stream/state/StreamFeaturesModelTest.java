@@ -8,8 +8,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamEntry;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random messages that live for a time, are schedules, parts of batches or placed: the laws, and a naive list. */
+/**
+ * Applies random messages with TTLs, schedules, atomic batches and explicit sequences; checks determinism and compares
+ * with a naive list.
+ */
 final class StreamFeaturesModelTest {
     private static final List<String> SUBJECTS = List.of("a.1", "a.2", "b", "c");
     private static final List<String> SCHEDULES =
@@ -36,7 +39,7 @@ final class StreamFeaturesModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void sameLogGivesSameBytesWhereverItIsReopenedOrCopied(long seed) {
+    void sameLogGivesSameBytesWheneverItIsReopenedOrCopied(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         StreamHarness whole = new StreamHarness();
         StreamHarness reopened = new StreamHarness();
@@ -84,7 +87,7 @@ final class StreamFeaturesModelTest {
     private static StreamCommand randomCommand(SplittableRandom random, StreamHarness stream) {
         return switch (random.nextInt(9)) {
             case 0 -> new StreamCommand.RemoveExpired(stream.timeNanos);
-            case 1, 2 -> new StreamCommand.Free(1 + random.nextInt(5));
+            case 1, 2 -> new StreamCommand.Maintain(1 + random.nextInt(5));
             case 3 -> randomPlace(random, stream);
             case 4 -> stream.nextFrame(FrameOperation.Purge.inSteps("a.*", 0, random.nextInt(3)));
             default -> stream.nextFrame(new FrameOperation.Append(randomBlock(random)));
@@ -101,7 +104,7 @@ final class StreamFeaturesModelTest {
             places.add(new SequenceRange(first, first));
             first += 1 + random.nextInt(2);
         }
-        return new StreamCommand.Place(block.build(), places, random.nextBoolean() ? first + 2 : 0);
+        return new StreamCommand.AppendAtSequences(block.build(), places, random.nextBoolean() ? first + 2 : 0);
     }
 
     private static MessageBlock randomBlock(SplittableRandom random) {
@@ -139,7 +142,7 @@ final class StreamFeaturesModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void everyMessageGoesAtItsOwnTime(long seed) {
+    void everyMessageExpiresAtItsOwnTime(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         StreamHarness stream = new StreamHarness();
         long maxAge = (2 + random.nextInt(8)) * StreamHarness.SECOND;
@@ -159,7 +162,7 @@ final class StreamFeaturesModelTest {
                 stream.reopen();
             }
             stream.apply(new StreamCommand.RemoveExpired(stream.timeNanos));
-            stream.apply(new StreamCommand.Free(1000));
+            stream.apply(new StreamCommand.Maintain(1000));
             long now = stream.timeNanos;
             living.removeIf(each -> each.endsAtNanos <= now || !each.isSpared && each.storedAtNanos + maxAge <= now);
 
@@ -175,7 +178,7 @@ final class StreamFeaturesModelTest {
     }
 
     @Test
-    void whatAnOlderBuildRefusedStaysRefusedWhenItIsAppliedAgain() {
+    void anEntryThatAnOlderBuildRejectedIsRejectedAgainOnReplay() {
         StreamHarness stream = new StreamHarness();
         stream.apply(stream.nextConfigure(Configs.with(Configs.of("S"), "allow_msg_ttl", "true")));
         MessageBlock.Builder block = new MessageBlock.Builder(64);
@@ -184,7 +187,7 @@ final class StreamFeaturesModelTest {
         FrameOutcome.Appended appended =
                 (FrameOutcome.Appended) stream.frame(new FrameOperation.Append(block.build(), false, 0));
 
-        assertThat(appended.exceptions()).hasSize(1).first().isInstanceOf(Exceptional.NotStored.class);
+        assertThat(appended.exceptions()).hasSize(1).first().isInstanceOf(MessageOutcome.NotStored.class);
         assertThat(appended.accepted()).isEqualTo(1);
     }
 

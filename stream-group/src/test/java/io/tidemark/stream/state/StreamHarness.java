@@ -45,7 +45,7 @@ public final class StreamHarness {
 
     public final GroupStore store = new MemoryStore().open("group");
     public final List<StreamEffect> effects = new ArrayList<>();
-    /** What the last command touched. */
+    /** The rows that the last command touched. */
     public final VisitedRows rows = new VisitedRows();
 
     private final int maxRemoved;
@@ -56,7 +56,7 @@ public final class StreamHarness {
     private long metaRevision;
     private boolean freeNeeded;
     public long timeNanos = START_NANOS;
-    public ApplyVersion rules = ApplyVersion.CURRENT;
+    public ApplyVersion applyVersion = ApplyVersion.CURRENT;
 
     public StreamHarness() {
         this(10_000);
@@ -73,18 +73,18 @@ public final class StreamHarness {
         return apply(command, Proposals.entry(STREAM, command, () -> timeNanos).zones());
     }
 
-    /** As a leader proposes it whose JVM knows these zones. */
+    /** Applies the command as proposed by a leader whose JVM knows these zones. */
     StreamReply apply(StreamCommand command, List<ZoneOffsets> zones) {
-        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command, rules, zones));
+        return apply(new Position(index + 1, 1, 1, timeNanos), new StreamEntry(STREAM, command, applyVersion, zones));
     }
 
-    /** Does what is due, and brings the time zones that are asked for, as the stream's leader does. */
+    /** Runs the due actions and supplies the requested time zones, as the stream's leader does. */
     StreamReply runDue() {
-        StreamReply reply = apply(new StreamCommand.Free(10_000));
-        return neededZones().isEmpty() ? reply : apply(new StreamCommand.Free(10_000, neededZones()));
+        StreamReply reply = apply(new StreamCommand.Maintain(10_000));
+        return neededZones().isEmpty() ? reply : apply(new StreamCommand.Maintain(10_000, neededZones()));
     }
 
-    /** What the last command has asked for. */
+    /** The time zones that the last command requested. */
     List<String> neededZones() {
         return effects.stream()
                 .filter(StreamEffect.ZoneNeeded.class::isInstance)
@@ -101,7 +101,7 @@ public final class StreamHarness {
         store.write(VisitedRows.counted(applied.batch()));
         effects.clear();
         effects.addAll(outcome.effects());
-        freeNeeded |= effects.contains(new StreamEffect.FreeNeeded(STREAM));
+        freeNeeded |= effects.contains(new StreamEffect.MaintenanceNeeded(STREAM));
         return outcome.reply();
     }
 
@@ -130,7 +130,7 @@ public final class StreamHarness {
         return (FrameOutcome.Appended) frame(new FrameOperation.Append(block));
     }
 
-    /** Purges as those who ask do: until nothing is left. Returns how many messages went. */
+    /** Repeats the purge until nothing is left, as real callers do. Returns how many messages were removed. */
     public long purge(FrameOperation.Purge purge) {
         long count = 0;
         for (FrameOperation.Purge next = purge; next != null; ) {
@@ -141,11 +141,11 @@ public final class StreamHarness {
         return count;
     }
 
-    /** Frees what is left, as the stream's leader does. */
+    /** Frees the remaining messages, as the stream's leader does. */
     public void free() {
         while (freeNeeded) {
             freeNeeded = false;
-            apply(new StreamCommand.Free(maxRemoved));
+            apply(new StreamCommand.Maintain(maxRemoved));
         }
     }
 
@@ -178,7 +178,7 @@ public final class StreamHarness {
                 Configs.parse(Stream.concat(Stream.of("S"), Stream.of(options)).toList())));
     }
 
-    /** The first sequence that a scan finds; 0 where there is none. */
+    /** The first sequence that a scan finds; 0 if there is none. */
     static long nextSequence(StreamReader reader, SubjectFilter filter, long from) {
         try (MessageCursor messages = reader.scan(filter, from)) {
             return messages.next() ? messages.message().sequence() : 0;

@@ -25,7 +25,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random commands against a naive list of messages, and the laws of state machines. */
+/**
+ * Applies random commands, compares the stream with a naive list of messages, and checks the state machine's
+ * determinism.
+ */
 final class StreamModelTest {
     private static final List<String> SUBJECTS = List.of("a.1", "a.2", "b");
     private static final List<String> FILTERS = List.of("", "a.*", "a.1", "b", "a.>", "c", "*");
@@ -37,16 +40,16 @@ final class StreamModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void holdsWhatANaiveModelHolds(long seed) {
+    void matchesANaiveModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         agrees(random, new StreamHarness(), randomConfig(random));
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void holdsTheSameWhereMostIsRemovedInSteps(long seed) {
+    void matchesTheModelWhenMostRemovalsAreIncremental(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        // While a roll-up is being carried out the limits wait: then they may take less than the model does.
+        // Limits are deferred during a roll-up, so they may remove fewer messages than in the model.
         StreamConfig unlimited = Configs.with(Configs.with(randomConfig(random), "max_msgs", "-1"), "max_bytes", "-1");
         agrees(random, new StreamHarness(1 + random.nextInt(4)), unlimited);
     }
@@ -57,12 +60,12 @@ final class StreamModelTest {
 
         for (int step = 0; step < STEPS; step++) {
             step(random, stream, naive);
-            // The index is swept of a cut while the stream goes on.
+            // The index is swept after a truncation while the stream keeps running.
             while (RemovalRows.isLeft(stream.store, StreamHarness.STREAM)
                     || Totals.read(stream.store, StreamHarness.STREAM).expireAtNanos > 0
                     || random.nextInt(3) == 0) {
                 naive.agreesOnRollUps(stream);
-                stream.apply(new StreamCommand.Free(Integer.MAX_VALUE));
+                stream.apply(new StreamCommand.Maintain(Integer.MAX_VALUE));
             }
             naive.agreesWith(stream.reader(), random);
         }
@@ -70,7 +73,7 @@ final class StreamModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void sameLogGivesSameBytesWhereverItIsReopenedOrCopied(long seed) {
+    void sameLogGivesSameBytesWheneverItIsReopenedOrCopied(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int maxRemoved = seed % 4 == 0 ? 10_000 : 2;
         StreamHarness whole = new StreamHarness(maxRemoved);
@@ -127,7 +130,7 @@ final class StreamModelTest {
     private static StreamCommand randomCommand(SplittableRandom random, StreamHarness stream) {
         return switch (random.nextInt(10)) {
             case 0 -> new StreamCommand.RemoveExpired(stream.timeNanos);
-            case 1 -> new StreamCommand.Free(5);
+            case 1 -> new StreamCommand.Maintain(5);
             case 2 -> stream.nextFrame(randomPurge(random));
             case 3 -> stream.nextFrame(randomDelete(random));
             default -> stream.nextFrame(new FrameOperation.Append(block(randomMessages(random))));
@@ -191,7 +194,7 @@ final class StreamModelTest {
             default -> {
                 List<NaiveMessage> messages = randomMessages(random);
                 if (naive.config.limits().maxBytes() > 0) {
-                    // A frame's messages are evicted together, which may choose others for max_bytes.
+                    // Eviction runs once per frame, so for max_bytes it may choose different messages.
                     messages.forEach(message -> append(stream, naive, List.of(message)));
                 } else {
                     append(stream, naive, messages);
@@ -231,7 +234,7 @@ final class StreamModelTest {
 
     private record Seen(long sequence, long timeNanos) {}
 
-    /** What a stream holds, as a list. */
+    /** A naive model of the stream's contents, as a list. */
     private static final class Naive {
         private final StreamConfig config;
         private final List<NaiveMessage> messages = new ArrayList<>();
@@ -242,7 +245,7 @@ final class StreamModelTest {
             this.config = config;
         }
 
-        /** The sequence; 0 where it wasn't taken. */
+        /** Returns the sequence; 0 if the message was rejected. */
         long append(NaiveMessage message, long timeNanos) {
             if (message.subject.equals("elsewhere")) {
                 return 0;
@@ -320,7 +323,7 @@ final class StreamModelTest {
             return messages.removeIf(each -> each.sequence == sequence);
         }
 
-        /** What an unfinished roll-up has left is hidden. */
+        /** Messages that an unfinished roll-up has yet to remove are hidden. */
         void agreesOnRollUps(StreamHarness stream) {
             if (RemovalRows.isLeft(stream.store, StreamHarness.STREAM)) {
                 assertThat(stream.visible())

@@ -10,8 +10,8 @@ import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.MessagesRemoved;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs {@code scenarios/*.txt}: blocks of commands, {@code ----}, what they say. {@code -Dscenarios.rewrite=true} writes the
- * answers into the files.
+ * Runs {@code scenarios/*.txt}. Each block holds commands, a {@code ----} line, and the expected output. {@code
+ * -Dscenarios.rewrite=true} writes the actual output into the files.
  */
 final class StreamScenarioTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/scenarios");
@@ -85,7 +85,7 @@ final class StreamScenarioTest {
         return played.toString().stripTrailing() + "\n";
     }
 
-    /** One stream and what can be said to it. */
+    /** One stream and the scenario commands that act on it. */
     private static final class Stage {
         private final StreamHarness stream = new StreamHarness();
         private final Map<String, Long> delivered = new TreeMap<>();
@@ -165,7 +165,7 @@ final class StreamScenarioTest {
                 long sequence = Long.parseLong(parts[0]);
                 places.add(new SequenceRange(sequence, sequence));
             }
-            return reply(stream.apply(new StreamCommand.Place(block.build(), places, last)));
+            return reply(stream.apply(new StreamCommand.AppendAtSequences(block.build(), places, last)));
         }
 
         private static Bytes headerBlock(String headers) {
@@ -239,22 +239,22 @@ final class StreamScenarioTest {
             return "deleted" + removed();
         }
 
-        private static String exception(Exceptional exceptional) {
+        private static String exception(MessageOutcome exceptional) {
             String at = "#" + exceptional.index() + " ";
-            if (exceptional instanceof Exceptional.Duplicate duplicate) {
+            if (exceptional instanceof MessageOutcome.Duplicate duplicate) {
                 return at + "duplicate of " + duplicate.sequence();
             }
-            if (exceptional instanceof Exceptional.Counted counted) {
+            if (exceptional instanceof MessageOutcome.Counted counted) {
                 return at + "is " + counted.value();
             }
-            if (exceptional instanceof Exceptional.Staged) {
+            if (exceptional instanceof MessageOutcome.Staged) {
                 return at + "staged";
             }
-            if (exceptional instanceof Exceptional.Committed committed) {
+            if (exceptional instanceof MessageOutcome.Committed committed) {
                 return at + "committed " + committed.batchId() + ": " + committed.count() + " up to "
                         + committed.lastSequence();
             }
-            if (exceptional instanceof Exceptional.NotStored notStored) {
+            if (exceptional instanceof MessageOutcome.NotStored notStored) {
                 return at + notStored.reason().error().errorCode() + " "
                         + notStored.reason().description();
             }
@@ -313,7 +313,7 @@ final class StreamScenarioTest {
             return messages(false);
         }
 
-        /** With {@code isAged}, each with its age in seconds. */
+        /** With {@code isAged}, each message is listed with its age in seconds. */
         private String messages(boolean isAged) {
             List<String> found = new ArrayList<>();
             try (MessageCursor cursor = stream.reader().scan(SubjectFilter.ALL, 1)) {

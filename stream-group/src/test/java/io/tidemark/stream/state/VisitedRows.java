@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what a database would touch: a deleted row stays in the way of every walk over it, as in RocksDB before a
- * compaction. One store's.
+ * Counts the rows of one store that a database would touch. A deleted row counts for every scan that passes it, like a
+ * tombstone in RocksDB before a compaction.
  */
 public final class VisitedRows {
     private final Map<Table, NavigableSet<Bytes>> deleted = new HashMap<>();
@@ -23,7 +23,7 @@ public final class VisitedRows {
     private long bytes;
     private long ranges;
 
-    /** Rows read, passed over and written since the last call. */
+    /** Rows read, skipped and written since the last call. */
     public long take() {
         long taken = count;
         count = 0;
@@ -36,12 +36,12 @@ public final class VisitedRows {
         return bytes;
     }
 
-    /** How many ranges were deleted as such: each slows down all reads of its table, until that is flushed. */
+    /** The number of range deletions. Each slows down all reads of its table until the table is flushed. */
     public long ranges() {
         return ranges;
     }
 
-    /** The store, with batches that count. */
+    /** Wraps the store so that its batches count. */
     public GroupStore counting(GroupStore store) {
         return new GroupStore() {
             @Override
@@ -81,7 +81,7 @@ public final class VisitedRows {
         };
     }
 
-    /** The store's own batch behind one that counted. */
+    /** Unwraps a counting batch to the store's own batch. */
     static WriteBatch counted(WriteBatch batch) {
         return ((Counting) batch).batch;
     }
@@ -152,7 +152,7 @@ public final class VisitedRows {
         }
     }
 
-    /** Passes over the deleted rows before each live one. */
+    /** Counts the deleted rows before each live one. */
     private final class CountingCursor implements Cursor {
         private final Cursor cursor;
         private final NavigableSet<Bytes> deleted;

@@ -7,13 +7,16 @@ import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 
-/** Checks an account's JWT as a whole. Each method throws {@link RefusedException} with the cause. */
+/** Validates the claims of an account JWT. Each method throws {@link RefusedException} with the reason. */
 public final class AccountClaims {
     private static final int WHOLE = 100;
 
     private AccountClaims() {}
 
-    /** The operator's limits on what the account describes. An account beyond them isn't used, wherever its JWT comes from. */
+    /**
+     * Checks the operator's limits on imports and exports. An account that exceeds them isn't used, whatever the source
+     * of its JWT.
+     */
     static void checkLimits(Jwt account) {
         JsonObject limits = account.nats().object("limits");
         for (String what : List.of("imports", "exports")) {
@@ -30,7 +33,9 @@ public final class AccountClaims {
                 "the account contains wildcard exports that are not allowed by the operator");
     }
 
-    /** For a JWT that is pushed. In one that is stored already, a part that can't be used is left out and logged. */
+    /**
+     * Validates a pushed JWT in full. In a JWT that is already stored, an unusable part is instead skipped and logged.
+     */
     public static void checkUsable(Jwt account) {
         try {
             JsonObject mappings = account.nats().object("mappings");

@@ -4,12 +4,13 @@ import io.tidemark.storage.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks whoever serves a subject in an account. Any thread. */
+/** Sends a NATS request to a subject in an account. Thread-safe. */
 public interface AccountRequests {
     /**
-     * The first answer's payload. Fails with a {@link java.util.concurrent.TimeoutException} where none comes in time.
+     * Returns the payload of the first response. Fails with a {@link java.util.concurrent.TimeoutException} if none
+     * arrives in time.
      *
-     * @param headers the raw block, empty for none
+     * @param headers the raw header block, empty for none
      */
     CompletableFuture<Bytes> ask(String account, String subject, Bytes headers, Bytes payload, Duration timeout);
 }

@@ -12,15 +12,16 @@ import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.Refusal;
 import io.tidemark.gateway.access.RefusedException;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.access.jwt.CalloutService.Question;
+import io.tidemark.gateway.access.jwt.CalloutService.CalloutRequest;
 import io.tidemark.gateway.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Configured users of whom a service decides whether they come in, and as whom: of all but those that the {@link Callout} names
- * and, where it names accounts, those of other accounts. Any thread.
+ * Auth callout outside operator mode: a service decides whether a client is admitted, and as which user. The users
+ * listed in the {@link Callout} bypass the service. If the callout lists accounts, so do the configured users of other
+ * accounts, except the default account. Thread-safe.
  */
 public final class CalloutAuthenticator implements Authenticator {
     private final Authenticator configured;
@@ -28,7 +29,7 @@ public final class CalloutAuthenticator implements Authenticator {
     private final CalloutService service;
     private final Duration timeout;
 
-    /** {@code patience} is how long the service has. */
+    /** {@code timeout} is how long to wait for the service's response. */
     public CalloutAuthenticator(Authenticator configured, Callout callout, CalloutService service, Duration timeout) {
         this.configured = configured;
         this.callout = callout;
@@ -36,7 +37,7 @@ public final class CalloutAuthenticator implements Authenticator {
         this.timeout = timeout;
     }
 
-    /** Empty: the service decides about clients without credentials, too. */
+    /** Always empty: clients without credentials also go through the callout. */
     @Override
     public Optional<User> anonymous(ConnectionType connection) {
         return Optional.empty();
@@ -47,7 +48,10 @@ public final class CalloutAuthenticator implements Authenticator {
         return configured.isRequired();
     }
 
-    /** True where no users are configured: then everybody is let in under any name, which proves nothing. */
+    /**
+     * True if no users are configured. The configured authenticator then admits any client under any name, so its
+     * result proves nothing.
+     */
     private boolean isOpen() {
         return !configured.isRequired()
                 && configured
@@ -96,7 +100,7 @@ public final class CalloutAuthenticator implements Authenticator {
                     known == null ? authResult : new Admitted(callout.restrict(known)));
         }
         return service.authenticate(
-                new Question(callout, authRequest, name, timeout, signer -> true),
+                new CalloutRequest(callout, authRequest, name, timeout, signer -> true),
                 calloutJwt,
                 jwt -> CompletableFuture.completedFuture(user(jwt, authRequest)));
     }
@@ -112,7 +116,7 @@ public final class CalloutAuthenticator implements Authenticator {
                 jwt.issuer().equals(callout.issuer()),
                 "Wrong issuer for auth callout response on account " + own + ", expected \"" + callout.issuer()
                         + "\" got \"" + jwt.issuer() + "\"");
-        String account = jwt.audience();
+        String account = jwt.subscribers();
         RefusedException.unless(
                 account.equals(AuthConfig.DEFAULT_ACCOUNT)
                         || isSystemAccount(account)

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Describes clients to the services that decide who comes in, and reads what these answer: JWTs in both directions, sealed where
- * the {@link Callout} has a key for that. Any thread.
+ * The server's side of the auth callout protocol: sends a client's credentials to the callout service and validates the
+ * response. Both are JWTs, encrypted if the {@link Callout} has an xkey. Thread-safe.
  */
 public final class CalloutService {
     private static final String AUDIENCE = "nats-authorization-request";
@@ -48,8 +48,8 @@ public final class CalloutService {
     private final LongSupplier epochSeconds;
 
     /**
-     * @param id the server's: answers are for it alone
-     * @param server writes what else says which server asks
+     * @param id the server's key; a response must be addressed to it
+     * @param server writes the other fields that identify this server
      */
     public CalloutService(
             SigningKey id,
@@ -69,24 +69,25 @@ public final class CalloutService {
     }
 
     /**
-     * What the service is asked.
+     * The input of one callout request.
      *
-     * @param user who the client is as far as that is known: its name, key or nothing
-     * @param timeout how long the service has
-     * @param mayAnswer who may sign an answer that isn't sealed
+     * @param user the client's user name or key, if known; otherwise empty
+     * @param timeout how long to wait for the response
+     * @param mayAnswer tests whether a key may sign an unencrypted response
      */
-    record Question(
+    record CalloutRequest(
             Callout callout, AuthRequest authRequest, String user, Duration timeout, Predicate<String> mayAnswer) {}
 
     /**
-     * Whether the service lets the client in.
+     * Authenticates the client through the callout service.
      *
-     * @param answered the user's JWT from an earlier answer about this connection; if it is empty, the service is asked
-     * @param place finds out who the user is that the service has signed; fails with a {@link RefusedException} if it may not
-     *     sign that one
+     * @param answered the user JWT from an earlier response for this connection; the service is called only if this is
+     *     empty
+     * @param place converts the user JWT to a user; fails with a {@link RefusedException} if the service may not sign
+     *     that user
      */
     CompletableFuture<AuthResult> authenticate(
-            Question question, String answered, Function<Jwt, CompletableFuture<User>> place) {
+            CalloutRequest question, String answered, Function<Jwt, CompletableFuture<User>> place) {
         return AuthExecutor.ask(
                         AuthExecutor.SIGNATURES,
                         () -> answered.isEmpty() ? ask(question) : CompletableFuture.completedFuture(answered))
@@ -96,8 +97,8 @@ public final class CalloutService {
                 .exceptionally(failure -> refuse(question, failure));
     }
 
-    /** The client isn't told why. */
-    private static AuthResult refuse(Question question, Throwable failure) {
+    /** Logs the reason. The client only gets a generic authorization violation. */
+    private static AuthResult refuse(CalloutRequest question, Throwable failure) {
         Throwable reason = UnavailableException.causeOf(failure);
         if (reason instanceof TimeoutException) {
             LOG.debug(
@@ -114,7 +115,7 @@ public final class CalloutService {
         return AuthResult.VIOLATION;
     }
 
-    private CompletableFuture<String> ask(Question question) {
+    private CompletableFuture<String> ask(CalloutRequest question) {
         Callout callout = question.callout();
         SigningKey key = SigningKey.of(Nkeys.Kind.USER);
         Bytes request = Bytes.utf8(Jwt.sign(
@@ -131,7 +132,7 @@ public final class CalloutService {
                 .thenApplyAsync(answer -> read(question, answer, key.publicKey()), AuthExecutor.SIGNATURES);
     }
 
-    private void describe(Json nats, Question question, String key) {
+    private void describe(Json nats, CalloutRequest question, String key) {
         AuthRequest authRequest = question.authRequest();
         Credentials given = authRequest.credentials();
         ClientDetails clientDetails = authRequest.clientDetails();
@@ -187,8 +188,8 @@ public final class CalloutService {
         }
     }
 
-    /** Returns the user's JWT. */
-    private String read(Question question, Bytes answer, String key) {
+    /** Validates the response and returns the user JWT in it. */
+    private String read(CalloutRequest question, Bytes answer, String key) {
         Callout callout = question.callout();
         String account = '"' + callout.account() + '"';
         if (answer.isEmpty()) {
@@ -209,7 +210,7 @@ public final class CalloutService {
                 response.subject().equals(key),
                 "Auth callout violation: auth callout response is not for expected user");
         RefusedException.unless(
-                response.audience().equals(id.publicKey()),
+                response.subscribers().equals(id.publicKey()),
                 "Auth callout violation: auth callout response is not for server");
         String error = response.nats().text("error");
         RefusedException.unless(error.isEmpty(), "Auth callout service returned an error: " + error);

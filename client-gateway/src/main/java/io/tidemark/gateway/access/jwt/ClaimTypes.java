@@ -15,14 +15,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The JSON types of the claims, as NATS' jwt library declares them. A claim of another type would be read as left out, and a
- * restriction that is left out doesn't restrict.
+ * Checks the JSON types of claims against those that the NATS jwt library declares. Without this check, a claim of the
+ * wrong type would be read as absent, and a restriction would silently be lost.
  */
 final class ClaimTypes {
     private static final String ELEMENT = ".[]";
     private static final String VALUE = ".{}";
 
-    /** By the type of the JWT and the claim's path, with a blank between them. */
+    /** The allowed JSON types. The key is the JWT type, a space, and the claim's path. */
     private static final Map<String, List<String>> TYPES = read();
 
     private ClaimTypes() {}
@@ -40,7 +40,7 @@ final class ClaimTypes {
         }
     }
 
-    /** The claims that hold a value rather than other claims, such as {@code user nats.pub.deny.[]}. */
+    /** The paths of the claims that hold a value rather than other claims, such as {@code user nats.pub.deny.[]}. */
     static Set<String> leaves() {
         return TYPES.entrySet().stream()
                 .filter(claim -> !List.of("object", "list").containsAll(claim.getValue()))
@@ -48,7 +48,7 @@ final class ClaimTypes {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Throws {@link RefusedException} that names the first claim of a wrong type. Unknown claims are passed over. */
+    /** Throws a {@link RefusedException} naming the first claim of a wrong type. Unknown claims are ignored. */
     static void check(String type, JsonObject claims) {
         claims.fields().forEach((name, value) -> check(type + " " + name, value));
     }
@@ -56,7 +56,7 @@ final class ClaimTypes {
     private static void check(String path, Object value) {
         List<String> expected = TYPES.get(path);
         if (expected == null) {
-            // Go reads names in any case.
+            // Go matches field names case-insensitively, so nats-server would apply such a claim.
             RefusedException.unless(
                     !TYPES.containsKey(path.toLowerCase(Locale.ROOT)), "claim \"" + path + "\" isn't in lower case");
             return;

@@ -20,17 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A token as {@code nsc} makes them, whose signature was checked: that its issuer may issue it was not.
+ * A NATS JWT, as {@code nsc} creates them. Its signature has been verified, but not whether its issuer is trusted.
  *
- * @param issuedAt seconds since the epoch, as the others
- * @param notBefore 0 for no such time
+ * @param issuedAt in seconds since the epoch, like the other times
+ * @param notBefore 0 if not set
  * @param expires 0 for never
- * @param nats the part that is NATS's own
+ * @param nats the NATS-specific claims
  */
 public record Jwt(
         String issuer,
         String subject,
-        String audience,
+        String subscribers,
         String name,
         long issuedAt,
         long notBefore,
@@ -44,13 +44,13 @@ public record Jwt(
     private static final String HEADER =
             encode("{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}".getBytes(StandardCharsets.US_ASCII));
 
-    /** The token that a file holds: alone, or between a line that begins and one that ends it. */
+    /** Extracts the JWT from a file's text, which is either the bare JWT or has it between BEGIN and END lines. */
     static String inFile(String text) {
         Matcher decorated = DECORATED.matcher(text);
         return decorated.find() ? decorated.group(1) : text.strip();
     }
 
-    /** Empty if {@link #parse} refuses it. */
+    /** Returns empty if {@link #parse} refuses the text. */
     public static Optional<Jwt> read(String token) {
         try {
             return Optional.of(parse(token));
@@ -60,13 +60,16 @@ public record Jwt(
         }
     }
 
-    /** Throws {@link RefusedException} if it isn't a JWT, isn't signed by its issuer, or has a claim of a wrong type. */
+    /**
+     * Throws {@link RefusedException} if the text isn't a JWT, isn't signed by its issuer, or has a claim of a wrong
+     * type.
+     */
     public static Jwt parse(String token) {
         String[] parts = token.strip().split("\\.", -1);
         RefusedException.unless(parts.length == 3, "expected 3 chunks");
         JsonObject header = decode(parts[0]).orElseThrow(() -> new RefusedException("its header can't be read"));
         JsonObject claims = decode(parts[1]).orElseThrow(() -> new RefusedException("its claims can't be read"));
-        // Version 1 signed the body alone.
+        // Version 1 signs only the body.
         boolean isOld = header.text("alg").equalsIgnoreCase("ed25519");
         String signed = isOld ? parts[1] : parts[0] + "." + parts[1];
         String issuer = claims.text("iss");
@@ -87,7 +90,10 @@ public record Jwt(
                 nats);
     }
 
-    /** Version 1 had some claims at the top, and called an activation's kind its type. */
+    /**
+     * Converts version 1 claims, which have some fields at the top level and call an activation's {@code kind} its
+     * {@code type}.
+     */
     private static JsonObject ofVersion1(JsonObject claims) {
         Map<Object, Object> nats = new LinkedHashMap<>(claims.object("nats").fields());
         nats.putIfAbsent("kind", claims.object("nats").text("type"));
@@ -98,12 +104,12 @@ public record Jwt(
         return new JsonObject(nats);
     }
 
-    /** From version 2 on, a limit that is left out is 0. */
+    /** From version 2 on, an omitted limit means 0. */
     boolean isOfVersion2() {
         return nats.number("version", 1) >= NEWEST_VERSION;
     }
 
-    /** A token with these claims beside those that say who signed it and when. */
+    /** Creates a signed JWT with the given claims plus an id, the issuer and the issue time. */
     static String sign(SigningKey issuer, long issuedAt, Consumer<Json> claims) {
         Bytes body = Json.object(json -> {
             json.text("jti", UUID.randomUUID().toString())
@@ -115,7 +121,7 @@ public record Jwt(
         return signed + "." + encode(issuer.sign(signed.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** All claims of a token that {@link #read} has taken. */
+    /** Returns all claims of a JWT that {@link #read} has accepted. */
     static JsonObject claims(String token) {
         return decode(token.split("\\.", -1)[1]).orElseThrow();
     }
@@ -145,7 +151,10 @@ public record Jwt(
         return expires > 0 && epochSeconds >= expires;
     }
 
-    /** {@code revocations} say by key up to when tokens made for it are void; {@code *} stands for every key. */
+    /**
+     * {@code revocations} maps a public key to a time: JWTs issued for that key up to that time are revoked. {@code *}
+     * matches every key.
+     */
     boolean isRevokedBy(JsonObject revocations) {
         return issuedAt <= revocations.number(subject, -1) || issuedAt <= revocations.number("*", -1);
     }

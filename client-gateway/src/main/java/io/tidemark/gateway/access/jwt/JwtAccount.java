@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An account as its JWT describes it: who may sign its users, and which of them were revoked. */
+/** An account defined by a JWT: its limits, the keys that may sign its users, and its revocations. */
 final class JwtAccount {
     /** Streams have at most five replicas. */
     private static final Pattern TIER = Pattern.compile("R[1-5]");
@@ -23,18 +23,20 @@ final class JwtAccount {
     private final String text;
     private final Account account;
     private final boolean isStrict;
-    /** By public key; what users signed with it may do, where the key says that. */
+    /** By public key. For a scoped signing key, the value is the permission template of the users that it signs. */
     private final Map<String, Optional<JsonObject>> signingKeys = new HashMap<>();
-    /** By text: the tokens that its imports bring along. */
+    /** The parsed activation tokens of the account's imports, by JWT text. */
     private final Map<String, Optional<Jwt>> activations = new ConcurrentHashMap<>();
 
-    /** @param isStrict the operator lets only signing keys sign users */
+    /**
+     * @param isStrict whether the operator requires users to be signed by a signing key, not by the account's own key
+     */
     JwtAccount(Jwt jwt, String text, boolean isStrict) {
         this.isStrict = isStrict;
         this.text = text;
         this.jwt = jwt;
         JsonObject limits = jwt.nats().object("limits");
-        // JWTs leave out a limit of 0; unlimited is written as -1.
+        // A JWT omits a limit of 0 and writes unlimited as -1.
         this.account = new Account(
                 jwt.subject(),
                 new ClientLimits(
@@ -52,7 +54,7 @@ final class JwtAccount {
         }
     }
 
-    /** Null for an account without a store. */
+    /** Returns null if the account has no JetStream storage. */
     private static @Nullable StoreCaps store(JsonObject limits) {
         JsonObject tiers = limits.object("tiered_limits");
         if (tiers.names().isEmpty()) {
@@ -96,8 +98,8 @@ final class JwtAccount {
         return jwt.nats();
     }
 
-    AccountOutline.Token tokenAt(long epochSeconds) {
-        return new AccountOutline.Token(text, Jwt.claims(text), isExpiredAt(epochSeconds));
+    AccountOutline.JwtView tokenAt(long epochSeconds) {
+        return new AccountOutline.JwtView(text, Jwt.claims(text), isExpiredAt(epochSeconds));
     }
 
     long expires() {
@@ -108,7 +110,7 @@ final class JwtAccount {
         return jwt.isExpiredAt(epochSeconds);
     }
 
-    /** True where the key is the account's own, or one that may sign for it. */
+    /** True if the key is the account's own key or one of its signing keys. */
     boolean isSignedBy(String key) {
         return signingKeys.containsKey(key);
     }
@@ -125,27 +127,31 @@ final class JwtAccount {
         return text;
     }
 
-    /** What users signed with the key may do; empty where they bring that themselves. */
+    /**
+     * Returns the permission template of a scoped signing key; empty if the key's users carry their own permissions.
+     */
     Optional<JsonObject> scopeOf(String key) {
         return signingKeys.getOrDefault(key, Optional.empty());
     }
 
-    /** The token of one of its imports, whose signature is verified once; empty for what is none. */
+    /**
+     * Parses an import's activation token, verifying its signature only once. Returns empty if it isn't a valid JWT.
+     */
     Optional<Jwt> activation(String token) {
         return activations.computeIfAbsent(token, Jwt::read);
     }
 
-    /** The service that decides about its users; without users of its own, the account itself decides. */
+    /** The account's auth callout. It is disabled if it lists no users. */
     Callout callout() {
         return Callout.of(jwt.subject(), jwt.nats().object("authorization"));
     }
 
-    /** True where each user has to prove that it holds its key. */
+    /** True if bearer JWTs are disallowed, so that every user must prove that it holds its key. */
     boolean forbidsBearers() {
         return jwt.nats().object("limits").flag("disallow_bearer");
     }
 
-    /** True where the user's token is too old to be valid still. */
+    /** True if the account has revoked this user JWT. */
     boolean hasRevoked(Jwt user) {
         return user.isRevokedBy(jwt.nats().object("revocations"));
     }

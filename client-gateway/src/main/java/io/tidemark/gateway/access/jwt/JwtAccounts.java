@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The accounts that an operator has signed, as a resolver finds their JWTs. What was found is kept until {@link #changed}. Any
- * thread.
+ * Loads operator-signed accounts through a resolver and links their imports to exports. An account is cached until
+ * {@link #changed} is called for it. Thread-safe.
  */
 public final class JwtAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(JwtAccounts.class);
@@ -36,17 +36,17 @@ public final class JwtAccounts {
     private volatile @Nullable JwtAccount bootstrap;
     private volatile BiConsumer<String, AccountImports> sharing = (account, imports) -> {};
     private final Map<String, JwtAccount> known = new ConcurrentHashMap<>();
-    /** Accounts with a newer token: until that is read, their connected clients keep the old one's limits. */
+    /** Accounts that have a newer JWT. Until it is loaded, their connected clients keep the old limits. */
     private final Map<String, Object> outdated = new ConcurrentHashMap<>();
-    /** By account: those that import from it. */
+    /** By exporting account: the accounts that import from it. */
     private final Map<String, Set<String>> importing = new ConcurrentHashMap<>();
 
-    /** Accounts that are read although no client of theirs may ever come to this node. */
+    /** Accounts that are loaded even if none of their clients ever connects to this node. */
     private final Set<String> needed = ConcurrentHashMap.newKeySet();
 
     private final LongSupplier epochSeconds;
     // Guarded by this.
-    /** By account: when one of the activations that let it import begins or ends. */
+    /** By account: the next time at which an activation token of its imports becomes valid or expires. */
     private final Map<String, Long> changes = new HashMap<>();
 
     private long nextShare = Long.MAX_VALUE;
@@ -57,7 +57,10 @@ public final class JwtAccounts {
         this.epochSeconds = epochSeconds;
     }
 
-    /** Until the system account's JWT is pushed, users that its own key has signed come in: somebody has to push it. */
+    /**
+     * Admits users signed by the system account's own key until that account's JWT is pushed. Otherwise no client could
+     * connect to push it.
+     */
     public void bootstrapWith(String systemAccount) {
         String token = Jwt.sign(
                 SigningKey.of(Nkeys.Kind.OPERATOR),
@@ -73,7 +76,7 @@ public final class JwtAccounts {
         bootstrap = new JwtAccount(Jwt.parse(token), token, false);
     }
 
-    /** Empty where nobody has such a token, or no operator of ours signed it. */
+    /** Returns empty if the resolver has no JWT for the key, or no trusted operator signed it. */
     CompletableFuture<Optional<JwtAccount>> find(String key) {
         JwtAccount present = known.get(key);
         Object change = outdated.get(key);
@@ -100,7 +103,7 @@ public final class JwtAccounts {
         });
     }
 
-    /** Whether its clients' messages go elsewhere, or come from there. */
+    /** True if the account has imports or subject mappings. */
     private static boolean hasImports(@Nullable JwtAccount account) {
         return account != null
                 && !(account.nats().objects("imports").isEmpty()
@@ -114,12 +117,15 @@ public final class JwtAccounts {
                         jwt, token.strip(), operators.strictSigners().contains(jwt.issuer())));
     }
 
-    /** {@code ways} hears of an account's ways to others whenever they may have changed. Before anybody comes in. */
-    public void onSharing(BiConsumer<String, AccountImports> imports) {
+    /**
+     * Sets the callback that receives an account's imports whenever they may have changed. Must be called before any
+     * client connects.
+     */
+    public void onImportsChanged(BiConsumer<String, AccountImports> imports) {
         sharing = imports;
     }
 
-    /** Its imports are there once the accounts that they come from are known. */
+    /** Loads the accounts that this one imports from. An import takes effect once its exporting account is loaded. */
     private void findExporting(JwtAccount account) {
         for (JsonObject wanted : account.nats().objects("imports")) {
             String exporter = wanted.text("account");
@@ -130,7 +136,7 @@ public final class JwtAccounts {
         }
     }
 
-    /** Joins the account anew with those that it imports from, and with those that import from it. */
+    /** Recomputes the imports of the account and of every account that imports from it. */
     private synchronized void share(String changed) {
         long now = epochSeconds.getAsLong();
         join(changed, now);
@@ -138,7 +144,7 @@ public final class JwtAccounts {
         awaitChange(now);
     }
 
-    /** An activation has begun or run out: what it lets through does, too. */
+    /** Recomputes the imports of the accounts for which an activation token has become valid or expired. */
     private synchronized void shareAgain() {
         nextShare = Long.MAX_VALUE;
         long now = epochSeconds.getAsLong();
@@ -172,7 +178,7 @@ public final class JwtAccounts {
         return operators;
     }
 
-    /** Empty if {@link TrustedOperators#account} refuses it; the log says why. */
+    /** Returns empty, and logs the reason, if {@link TrustedOperators#account} refuses the JWT. */
     public Optional<Jwt> verified(String token) {
         try {
             return Optional.of(operators.account(token));
@@ -182,7 +188,10 @@ public final class JwtAccounts {
         }
     }
 
-    /** Reads the account unless that was done: its imports and limits hold on every node, wherever its clients are. */
+    /**
+     * Loads the account unless it is already loaded. Its imports and limits apply on every node, wherever its clients
+     * connect.
+     */
     public void need(String key) {
         if (!known.containsKey(key) && needed.add(key)) {
             load(key, 1);
@@ -202,23 +211,23 @@ public final class JwtAccounts {
         });
     }
 
-    /** What is known of the account now; empty also while another server is asked for it. */
+    /** Returns the account if it is loaded; empty otherwise, including while a lookup is in flight. */
     public Optional<Account> known(String key) {
         need(key);
         return Optional.ofNullable(known.get(key)).map(JwtAccount::account);
     }
 
-    /** The public keys of the accounts that were read. */
+    /** The public keys of the loaded accounts. */
     public Set<String> keys() {
         return Collections.unmodifiableSet(known.keySet());
     }
 
-    /** Empty where the account wasn't read. */
+    /** Returns empty if the account isn't loaded. */
     public Optional<AccountOutline> outline(String key) {
         return Optional.ofNullable(known.get(key)).map(new JwtImports(known, epochSeconds.getAsLong())::outline);
     }
 
-    /** Asks for the JWTs of all known accounts again; {@code changed} hears of each that is another one now. */
+    /** Fetches the JWTs of all loaded accounts again, and calls {@code changed} for each account whose JWT differs. */
     public void refresh(Consumer<String> changed) {
         known.forEach((key, account) -> tokens.find(key).whenComplete((token, failure) -> {
             if (failure != null || token.isEmpty()) {
@@ -230,7 +239,7 @@ public final class JwtAccounts {
         }));
     }
 
-    /** There is another token for the account. */
+    /** Reloads the account, if it is in use, because its JWT has changed. */
     public void changed(String key) {
         if (known.containsKey(key) || needed.contains(key)) {
             outdated.put(key, new Object());

@@ -12,7 +12,7 @@ import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.Refusal;
 import io.tidemark.gateway.access.RefusedException;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.access.jwt.CalloutService.Question;
+import io.tidemark.gateway.access.jwt.CalloutService.CalloutRequest;
 import io.tidemark.gateway.access.key.Nkeys;
 import io.tidemark.gateway.wire.ConnectOptions.Credentials;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users who bring their rights along: a JWT, signed by an account's key, whose own JWT an operator has signed. Any thread.
+ * Authenticates clients in operator mode. A client presents a user JWT that carries its permissions and is signed by an
+ * account, whose own JWT is signed by a trusted operator. Thread-safe.
  */
 public final class JwtAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(JwtAuthenticator.class);
@@ -35,13 +36,13 @@ public final class JwtAuthenticator implements Authenticator {
             CompletableFuture.completedFuture(AuthResult.VIOLATION);
 
     private final JwtAccounts accounts;
-    private final Admittance admittance;
+    private final OperatorSettings admittance;
     private final CalloutService service;
     private final LongSupplier epochSeconds;
 
-    /** {@code service} asks those whom accounts leave the decision to. */
+    /** {@code service} makes the requests for accounts that use auth callout. */
     public JwtAuthenticator(
-            JwtAccounts accounts, Admittance admittance, CalloutService service, LongSupplier epochSeconds) {
+            JwtAccounts accounts, OperatorSettings admittance, CalloutService service, LongSupplier epochSeconds) {
         this.accounts = accounts;
         this.admittance = admittance;
         this.service = service;
@@ -49,15 +50,16 @@ public final class JwtAuthenticator implements Authenticator {
     }
 
     /**
-     * What a node says of it, beside what the JWTs do.
+     * The node's own authentication settings, which apply in addition to the JWTs.
      *
-     * @param systemAccount its public key, empty where there is none
-     * @param pinnedAccounts whose users come in; empty for all accounts'
-     * @param sentinel the JWT of clients that show none; empty where they stay out
-     * @param timeout how long services have that are asked about a client
+     * @param systemAccount the system account's public key; empty for none
+     * @param pinnedAccounts the only accounts, besides the system account, whose users are admitted; empty for all
+     * @param sentinel the JWT used for clients that present none; empty to refuse them
+     * @param timeout how long to wait for an auth callout response
      */
-    public record Admittance(String systemAccount, Set<String> pinnedAccounts, String sentinel, Duration timeout) {
-        public Admittance {
+    public record OperatorSettings(
+            String systemAccount, Set<String> pinnedAccounts, String sentinel, Duration timeout) {
+        public OperatorSettings {
             pinnedAccounts = Set.copyOf(pinnedAccounts);
         }
 
@@ -66,8 +68,8 @@ public final class JwtAuthenticator implements Authenticator {
         }
     }
 
-    /** True for the JWT of a user who needn't prove that the key is its own, or whose signing key may say so. */
-    public static boolean isForAnybody(String token) {
+    /** True for a bearer user JWT, or for one whose scoped signing key may make it a bearer JWT. */
+    public static boolean mayBeBearer(String token) {
         return userToken(token)
                 .map(UserClaims::own)
                 .filter(user -> user.isBearer()
@@ -100,7 +102,7 @@ public final class JwtAuthenticator implements Authenticator {
         return accounts.known(name);
     }
 
-    /** Signatures take milliseconds: an event loop has others to serve. */
+    /** Runs off the event loop, because signature checks take milliseconds. */
     @Override
     public CompletableFuture<AuthResult> authenticate(AuthRequest authRequest) {
         return reauthenticate(authRequest, "");
@@ -144,12 +146,12 @@ public final class JwtAuthenticator implements Authenticator {
             return CompletableFuture.completedFuture(new Admitted(callout.restrict(admitted.user())));
         }
         return service.authenticate(
-                new Question(callout, authRequest, user, admittance.timeout(), account::isSignedBy),
+                new CalloutRequest(callout, authRequest, user, admittance.timeout(), account::isSignedBy),
                 calloutJwt,
                 jwt -> place(callout, jwt, authRequest));
     }
 
-    /** Finds the account that the service has signed the user for. */
+    /** Looks up the account that the callout service signed the user for, and creates the user in it. */
     private CompletableFuture<User> place(Callout callout, Jwt jwt, AuthRequest authRequest) {
         String issuerAccount = jwt.nats().text("issuer_account");
         String key = issuerAccount.isEmpty() ? jwt.issuer() : issuerAccount;

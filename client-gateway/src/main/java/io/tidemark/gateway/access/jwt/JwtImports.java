@@ -3,7 +3,7 @@ package io.tidemark.gateway.access.jwt;
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.subject.AccountImports;
-import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Joins what one account imports with what others export, as their JWTs say. */
+/** Resolves an account's imports against the exports of other accounts, as their JWTs define them. */
 final class JwtImports {
     private static final int WHOLE = 100;
     private static final Logger LOG = LoggerFactory.getLogger(JwtImports.class);
@@ -30,7 +30,7 @@ final class JwtImports {
     private long nextChange = Long.MAX_VALUE;
 
     /**
-     * @param accounts those that are known, by public key: ways to others come when these are
+     * @param accounts the loaded accounts, by public key; imports from any other account are left out
      * @param now seconds since the epoch
      */
     JwtImports(Map<String, JwtAccount> accounts, long now) {
@@ -38,18 +38,21 @@ final class JwtImports {
         this.now = now;
     }
 
-    /** When an activation begins or ends, in seconds since the epoch; {@link Long#MAX_VALUE} for never. After {@link #imports}. */
+    /**
+     * The next time at which an activation token becomes valid or expires, in seconds since the epoch; {@link
+     * Long#MAX_VALUE} for never. Call this after {@link #imports}.
+     */
     long nextChange() {
         return nextChange;
     }
 
-    /** The account's ways and mappings; none where it isn't known. */
+    /** Returns the account's imports and subject mappings; none if the account isn't loaded. */
     AccountImports imports(String key) {
         JwtAccount account = accounts.get(key);
         if (account == null) {
             return AccountImports.NONE;
         }
-        List<Way> imports = new ArrayList<>();
+        List<ImportRoute> imports = new ArrayList<>();
         for (JsonObject wanted : account.nats().objects("imports")) {
             JwtAccount exporting = accounts.get(wanted.text("account"));
             if (exporting != null) {
@@ -87,7 +90,7 @@ final class JwtImports {
                 wanted.text("type"), wanted.text("account"), exported(wanted), local(wanted), isGranted);
     }
 
-    /** Other names for what its clients publish. What can't be used is left out, and named in the log. */
+    /** Reads the account's subject mappings. Unusable destinations are skipped and logged. */
     private static SubjectMappings mappings(JwtAccount account) {
         JsonObject given = account.nats().object("mappings");
         List<Mapping> mappings = new ArrayList<>();
@@ -111,7 +114,7 @@ final class JwtImports {
         return new SubjectMappings(mappings);
     }
 
-    /** Throws {@link IllegalArgumentException} if it can't be used. */
+    /** Throws {@link IllegalArgumentException} if the destination is invalid or unsupported. */
     static Destination destination(String source, JsonObject claims) {
         if (!claims.text("cluster").isEmpty()) {
             throw new IllegalArgumentException("destinations for one cluster aren't supported");
@@ -123,12 +126,12 @@ final class JwtImports {
         return Destination.of(source, claims.text("subject"), weight == 0 ? WHOLE : (int) Math.min(weight, WHOLE));
     }
 
-    /** Throws {@link IllegalArgumentException} if the import's two subjects don't fit each other. */
+    /** Throws {@link IllegalArgumentException} if the import's local and remote subjects are incompatible. */
     static void checkImport(JsonObject wanted) {
         mapper(wanted);
     }
 
-    /** From the subjects of the account in which a message is published to those of the other one. */
+    /** Maps subjects of the account in which a message is published to subjects of the other account. */
     private static SubjectMapper mapper(JsonObject wanted) {
         String ours = local(wanted);
         return wanted.text("type").equals("service")
@@ -140,7 +143,7 @@ final class JwtImports {
         return local.replaceAll("\\$[0-9]+", "*");
     }
 
-    private void add(List<Way> imports, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+    private void add(List<ImportRoute> imports, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
         Optional<JsonObject> export = export(account, exporting, wanted);
         try {
             if (export.isEmpty()) {
@@ -176,7 +179,10 @@ final class JwtImports {
                         : names(account, exported(wanted), position));
     }
 
-    /** An export may leave each account the subjects that have its key at one position, counted from 1. */
+    /**
+     * With {@code account_token_position}, an account may import only subjects that have its public key at that
+     * position, counted from 1.
+     */
     private static boolean names(JwtAccount account, String subject, long position) {
         String[] tokens = subject.split("\\.", -1);
         return position > 0
@@ -184,7 +190,7 @@ final class JwtImports {
                 && tokens[(int) position - 1].equals(account.account().name());
     }
 
-    /** True where the exporting account has signed that this one may import. */
+    /** True if the import has a currently valid activation token from the exporting account. */
     private boolean isActivated(JsonObject export, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
         Optional<Jwt> activation = account.activation(wanted.text("token"))
                 .filter(token -> token.is("activation")
@@ -197,7 +203,7 @@ final class JwtImports {
         return activation.filter(token -> token.isValidAt(now)).isPresent();
     }
 
-    /** An activation that never ends says 0. */
+    /** The time is 0 for an activation token that never expires. */
     private void noteChange(long epochSeconds) {
         if (epochSeconds > now) {
             nextChange = Math.min(nextChange, epochSeconds);
@@ -210,7 +216,10 @@ final class JwtImports {
                 && new Subject(pattern).covers(new Subject(subject));
     }
 
-    /** The subject as the exporting account has it. The older form names a service by the importing account's subject. */
+    /**
+     * The subject in the exporting account. In the older form of a service import, that is {@code to}, and {@code
+     * subject} is the local subject.
+     */
     private static String exported(JsonObject wanted) {
         boolean isOlder = wanted.text("local_subject").isEmpty()
                 && !wanted.text("to").isEmpty()
@@ -218,7 +227,7 @@ final class JwtImports {
         return isOlder ? wanted.text("to") : wanted.text("subject");
     }
 
-    /** The subject as the importing account has it. The older form gives a stream a prefix. */
+    /** The subject in the importing account. In the older form of a stream import, {@code to} is a prefix. */
     private static String local(JsonObject wanted) {
         if (!wanted.text("local_subject").isEmpty()) {
             return wanted.text("local_subject");
@@ -227,27 +236,30 @@ final class JwtImports {
         return (hasPrefix ? wanted.text("to") + "." : "") + wanted.text("subject");
     }
 
-    private static Way stream(JwtAccount account, JwtAccount exporting, JsonObject wanted) {
-        return new Way(
+    private static ImportRoute stream(JwtAccount account, JwtAccount exporting, JsonObject wanted) {
+        return new ImportRoute(
                 exporting.account().name(),
                 wanted.text("subject"),
                 new SubjectImport(account.account().name(), mapper(wanted), null));
     }
 
-    private static Way service(JwtAccount account, JwtAccount exporting, JsonObject wanted, JsonObject export) {
+    private static ImportRoute service(JwtAccount account, JwtAccount exporting, JsonObject wanted, JsonObject export) {
 
         long threshold = export.number("response_threshold", 0);
         Answers answers = new Answers(
                 !export.text("response_type").isEmpty()
                         && !export.text("response_type").equals("Singleton"),
                 threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold));
-        return new Way(
+        return new ImportRoute(
                 account.account().name(),
                 pattern(local(wanted)),
                 new SubjectImport(exporting.account().name(), mapper(wanted), answers));
     }
 
-    /** Their subject, whose wildcards name those of ours: {@code $2} in ours stands for their second one. */
+    /**
+     * Replaces each wildcard in the exporter's subject with a reference to the matching wildcard of the local subject.
+     * {@code $2} in the local subject stands for the exporter's second wildcard.
+     */
     private static String inOrderOf(String ours, String theirs) {
         List<Integer> references = new ArrayList<>();
         int plain = 0;

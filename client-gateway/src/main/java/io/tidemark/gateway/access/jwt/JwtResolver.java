@@ -4,17 +4,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Where accounts' JWTs are found. Any thread. */
+/** Looks up account JWTs. Thread-safe. */
 public interface JwtResolver {
-    /** By the account's public key; empty where there is none. */
+    /** Finds the JWT by the account's public key; empty if there is none. */
     CompletableFuture<Optional<String>> find(String account);
 
-    /** The tokens of the configuration. */
+    /** A resolver for the JWTs in the configuration. */
     static JwtResolver of(Map<String, String> tokens) {
         return account -> CompletableFuture.completedFuture(Optional.ofNullable(tokens.get(account)));
     }
 
-    /** The same, and where one is missing, the others. */
+    /** Returns a resolver that tries this one first and falls back to {@code others}. */
     default JwtResolver or(JwtResolver others) {
         return account -> find(account)
                 .thenCompose(

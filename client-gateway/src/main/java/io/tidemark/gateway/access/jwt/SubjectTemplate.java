@@ -11,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Fills in the subjects of a signing key: {@code {{name()}}} stands for the user's name, {@code {{tag(team)}}} for each value of
- * that tag.
+ * Expands the templates in the permissions of a scoped signing key: {@code {{name()}}} stands for the user's name,
+ * {@code {{tag(team)}}} for each value of that tag.
  */
 final class SubjectTemplate {
-    /** Tags multiply: a user whose token makes more subjects stays out. */
+    /** Tag values multiply. A user whose JWT expands to more subjects than this is refused. */
     private static final int MAX_SUBJECTS = 4096;
 
     private static final Pattern FUNCTION = Pattern.compile("\\{\\{([^}]+)\\}\\}");
@@ -30,7 +30,7 @@ final class SubjectTemplate {
         this.account = account;
     }
 
-    /** An entry whose tag the user doesn't have allows nothing. */
+    /** Expands an allow list. An entry with a tag that the user doesn't have allows nothing. */
     List<String> allowed(List<String> subjects) {
         List<String> filled = new ArrayList<>();
         for (String subject : subjects) {
@@ -40,7 +40,10 @@ final class SubjectTemplate {
         return filled;
     }
 
-    /** Without its tag an entry would deny nothing: throws {@link RefusedException}. */
+    /**
+     * Expands a deny list. Throws {@link RefusedException} if a tag is missing, since the entry would then deny
+     * nothing.
+     */
     List<String> denied(List<String> subjects) {
         List<String> filled = new ArrayList<>();
         for (String subject : subjects) {
@@ -54,7 +57,9 @@ final class SubjectTemplate {
         return filled;
     }
 
-    /** An entry without a function may name a queue. A blank in a value must not make one. */
+    /**
+     * An entry without a template function may name a queue group. A space in a substituted value must not create one.
+     */
     private static boolean isUsable(String template, String filled) {
         return filled.equals(template) || Subject.isValid(filled);
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the operators' JWTs say.
+ * The keys that this node trusts, taken from the configured operator JWTs.
  *
  * @param signers the public keys that may sign accounts
- * @param strictSigners those of them whose accounts sign users with signing keys only
+ * @param strictSigners the signers whose accounts must sign users with signing keys only
  */
 public record TrustedOperators(Set<String> signers, Set<String> strictSigners) {
     public TrustedOperators {
@@ -21,9 +21,10 @@ public record TrustedOperators(Set<String> signers, Set<String> strictSigners) {
     }
 
     /**
-     * Throws {@link IllegalArgumentException} with the cause if a token isn't an operator's JWT, or forbids this node to start.
+     * Throws {@link IllegalArgumentException} with the reason if a text isn't a valid operator JWT, or if a JWT's
+     * requirements prevent this node from starting.
      *
-     * @param systemAccount the node's; empty for none
+     * @param systemAccount the node's system account; empty for none
      */
     public static TrustedOperators of(List<String> tokens, String systemAccount, long epochSeconds) {
         Set<String> signers = new HashSet<>();
@@ -78,7 +79,10 @@ public record TrustedOperators(Set<String> signers, Set<String> strictSigners) {
                 .orElse("");
     }
 
-    /** Throws {@link RefusedException} unless it is the JWT of an account that an operator has signed, within its limits. */
+    /**
+     * Parses an account JWT. Throws {@link RefusedException} unless a trusted operator signed it and the account is
+     * within its limits.
+     */
     public Jwt account(String token) {
         Jwt jwt = Jwt.parse(token);
         RefusedException.unless(

@@ -18,33 +18,33 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user's JWT lets it do.
+ * The permissions and limits that a user JWT grants.
  *
- * @param rights the JWT's own, or those of the key that signed it
- * @param template fills in the rights of such a key; null for the JWT's own
+ * @param rights the permission claims: the JWT's own, or those of the scoped key that signed it
+ * @param template expands the permissions of a scoped key; null if the JWT's own are used
  */
 record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template) {
-    /** A user whom a key with rights has signed brings nothing but these. */
+    /** The only claims that the JWT of a scoped user may set. */
     private static final Set<String> NO_PERMISSIONS = Set.of("issuer_account", "tags", "type", "version");
 
-    /** As the account has signed it. */
+    /** Uses the scope of the account's signing key if it has one, otherwise the JWT's own permissions. */
     static UserClaims of(Jwt jwt, JwtAccount account) {
         return account.scopeOf(jwt.issuer())
                 .map(scope -> new UserClaims(jwt, scope, new SubjectTemplate(jwt, account)))
                 .orElseGet(() -> own(jwt));
     }
 
-    /** With the rights that it names itself. */
+    /** Uses the JWT's own permissions. */
     static UserClaims own(Jwt jwt) {
         return new UserClaims(jwt, jwt.nats(), null);
     }
 
-    /** False where the key that signed it says what the user may do, and the JWT does, too. */
+    /** False if a scoped key signed the JWT and the JWT also sets its own permissions or limits. */
     boolean hasOneSetOfPermissions() {
         return template == null || isWithoutPermissions();
     }
 
-    /** True where the JWT itself says nothing about what the user may do. */
+    /** True if the JWT itself sets no permissions or limits. */
     boolean isWithoutPermissions() {
         return jwt.nats().names().stream()
                 .allMatch(name -> NO_PERMISSIONS.contains(name) || jwt.nats().isBlank(name));
@@ -56,7 +56,7 @@ record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template
                 || types.stream().anyMatch(type -> type.toUpperCase(Locale.ROOT).equals(connection.name()));
     }
 
-    /** Where it names networks, it holds for clients from these alone. */
+    /** If the claims list source networks, only clients from those networks are allowed. */
     boolean permitsAddress(String address) {
         List<String> networks = rights.text("src").isEmpty()
                 ? rights.texts("src")
@@ -67,7 +67,10 @@ record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template
                         .anyMatch(network -> network.contains(address));
     }
 
-    /** When a user who comes now has to leave, in seconds since the epoch; 0 for never, empty where it may not come now. */
+    /**
+     * Returns when a user that connects now must be disconnected, in seconds since the epoch; 0 for never, empty if it
+     * may not connect now.
+     */
     OptionalLong until(long now) {
         try {
             OptionalLong end = ConnectTimes.of(rights).until(now);
@@ -77,15 +80,16 @@ record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template
         }
     }
 
-    /** The earlier of two times, where 0 stands for never. */
+    /** The earlier of two times; 0 stands for never. */
     static long sooner(long one, long other) {
         return one == 0 ? other : other == 0 ? one : Math.min(one, other);
     }
 
     /**
-     * Checks what a JWT of an auth callout says about the connection. Throws {@link RefusedException}.
+     * Checks the connection against the restrictions in a user JWT from an auth callout. Throws {@link
+     * RefusedException}.
      *
-     * @return as {@link #until}
+     * @return the disconnect time, as for {@link #until}
      */
     long checkCallout(AuthRequest authRequest, String account, long now) {
         String user = "Authorized user on account \"" + account + "\" ";
@@ -101,15 +105,15 @@ record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template
         return rights.flag("bearer_token");
     }
 
-    /** Only a proxy that this server trusts could bring such a user: there are none. */
+    /** Such a user may connect only through a trusted proxy, and this server trusts none. */
     boolean isForProxies() {
         return rights.flag("proxy_required");
     }
 
     /**
-     * The user in its account. Throws {@link RefusedException}.
+     * Creates the user in the given account. Throws {@link RefusedException}.
      *
-     * @param defaults the permissions of a token that has none
+     * @param defaults the permissions to use if the JWT has none
      */
     User user(String account, JsonObject defaults, User.Bounds bounds) {
         boolean hasOwn = !rights.isBlank("pub") || !rights.isBlank("sub") || rights.hasObject("resp");
@@ -129,12 +133,18 @@ record UserClaims(Jwt jwt, JsonObject rights, @Nullable SubjectTemplate template
                 bounds);
     }
 
-    /** For a JWT that a client has shown. The jwt library leaves a limit of 0 out, and writes unlimited as -1. In a scope's template it reads a limit that is left out as unlimited. */
+    /**
+     * The limits of a JWT that a client presented. The jwt library omits a limit of 0 and writes unlimited as -1. In a
+     * scope's template, it reads an omitted limit as unlimited.
+     */
     User.Bounds bounds(long expires, Refusal expiry) {
         return bounds(expires, expiry, jwt.isOfVersion2() && template == null ? 0 : -1);
     }
 
-    /** For a JWT of an auth callout. nats-server applies no limits of these, so services leave them out. */
+    /**
+     * The limits of a JWT from an auth callout. An omitted limit means unlimited: nats-server ignores the limits in
+     * these JWTs, so services omit them.
+     */
     User.Bounds calloutBounds(long expires, Refusal expiry) {
         return bounds(expires, expiry, -1);
     }

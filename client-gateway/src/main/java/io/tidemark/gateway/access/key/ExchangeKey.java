@@ -9,13 +9,14 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A pair of X25519 keys that was made in this process: what one pair seals for another, only the two can read.
+ * An X25519 key pair (xkey) generated in this process. A message that one pair encrypts for another can be read only by
+ * those two.
  */
 public final class ExchangeKey {
     private final byte[] secret;
     private final String publicKey;
 
-    /** {@code secret} are 32 bytes; {@code publicKey} is what NATS makes of them. */
+    /** {@code secret} is the 32-byte private key; {@code publicKey} is the matching public key in NKey encoding. */
     ExchangeKey(byte[] secret, String publicKey) {
         this.secret = secret;
         this.publicKey = publicKey;
@@ -33,17 +34,17 @@ public final class ExchangeKey {
         }
     }
 
-    /** As NATS writes it: {@code X} and what follows. */
+    /** The public key in NKey encoding, which starts with {@code X}. */
     public String publicKey() {
         return publicKey;
     }
 
-    /** {@code recipient} is a public key of this kind. */
+    /** Encrypts the message for {@code recipient}, a public xkey. */
     public Bytes seal(Bytes message, String recipient) {
         return NaclBox.seal(secret, message, recipient);
     }
 
-    /** Empty where the sender, a public key, hasn't sealed it for this one. */
+    /** Decrypts a message. Returns empty unless {@code sender}, a public xkey, encrypted it for this key. */
     public Optional<Bytes> open(Bytes sealed, String sender) {
         return NaclBox.open(secret, sealed, sender);
     }

@@ -11,16 +11,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node shows a server that it links itself to; texts are empty where it doesn't have them.
+ * The credentials that this node presents to a hub when it connects as a leaf node. Absent values are empty strings.
  *
- * @param key signs what that server asks to be signed; null for none
+ * @param key signs the hub's nonce; null for none
  */
 public record HubCredentials(
         String user, String password, String jwt, @Nullable SigningKey key) {
     private static final Pattern DECORATED =
             Pattern.compile("-{3,}[^\\n]*-{3,}\\r?\\n\\s*([\\w\\-.=]+)\\s*\\r?\\n-{3,}[^\\n]*-{3,}");
 
-    /** With a user's JWT and seed, as {@code nsc} writes them into a file. Throws {@link IllegalArgumentException}. */
+    /**
+     * Reads a user JWT and seed from a credentials file as {@code nsc} writes it. Throws {@link
+     * IllegalArgumentException}.
+     */
     public static HubCredentials ofFile(Path credentials) {
         try {
             Matcher parts = DECORATED.matcher(Files.readString(credentials));
@@ -34,12 +37,12 @@ public record HubCredentials(
         }
     }
 
-    /** The same under a user's name; an empty one changes nothing. */
+    /** Returns a copy with this user name and password, or this object if the name is empty. */
     public HubCredentials as(String name, String secret) {
         return name.isEmpty() ? this : new HubCredentials(name, secret, jwt, key);
     }
 
-    /** Writes what CONNECT says of it; {@code nonce} is what it has to sign. */
+    /** Writes the credential fields of CONNECT, including the signature of {@code nonce}. */
     public void write(Json json, String nonce) {
         json.textIfAny("jwt", jwt)
                 .textIfAny("nkey", nkey())
@@ -57,14 +60,14 @@ public record HubCredentials(
                         .encodeToString(key.sign(nonce.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** The key that has signed, where no JWT says that; empty for none. */
+    /** The public key to send; empty if there is no key or the JWT already names it. */
     private String nkey() {
         return key == null || !jwt.isEmpty() ? "" : key.publicKey();
     }
 
-    /** Without secrets. */
+    /** Omits the secrets. */
     @Override
     public String toString() {
-        return "HubLogin[user=" + user + ", nkey=" + nkey() + "]";
+        return "HubCredentials[user=" + user + ", nkey=" + nkey() + "]";
     }
 }

@@ -15,8 +15,9 @@ import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.bouncycastle.util.Pack;
 
 /**
- * NaCl's boxes, behind a version and a nonce. Apart from {@link ExchangeKey}, which every start makes: Java checks the signature
- * of this library's whole jar at its first use.
+ * NaCl box encryption, with the version and the nonce prepended to each box. This class is separate from {@link
+ * ExchangeKey}, which is used at every start, because Java verifies the signature of the whole Bouncy Castle jar on
+ * first use.
  */
 final class NaclBox {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -24,7 +25,7 @@ final class NaclBox {
     private static final int NONCE_BYTES = 24;
     private static final int MAC_BYTES = 16;
     private static final int ROUNDS = 20;
-    /** "expand 32-byte k", where Salsa20 puts it. */
+    /** "expand 32-byte k", the constants of the Salsa20 state. */
     private static final int[] CONSTANTS = {0x61707865, 0x3320646e, 0x79622d32, 0x6b206574};
 
     private NaclBox() {}
@@ -81,7 +82,7 @@ final class NaclBox {
         return cipher;
     }
 
-    /** HSalsa20 of the shared secret and an empty nonce: the key of all boxes between two pairs. */
+    /** HSalsa20 of the shared secret and a zero nonce, which is the key of all boxes between two key pairs. */
     private static byte[] hash(byte[] shared) {
         int[] state = new int[16];
         for (int i = 0; i < CONSTANTS.length; i++) {
@@ -91,7 +92,7 @@ final class NaclBox {
         Pack.littleEndianToInt(shared, 16, state, 11, 4);
         int[] mixed = new int[16];
         Salsa20Engine.salsaCore(ROUNDS, state, mixed);
-        // The core adds what it began with; the hash doesn't.
+        // The Salsa20 core adds its input to the result and HSalsa20 doesn't, so the input is subtracted again.
         int[] words = new int[8];
         for (int i = 0; i < 4; i++) {
             words[i] = mixed[i * 5] - state[i * 5];

@@ -11,21 +11,22 @@ import java.util.regex.Pattern;
 import org.apache.commons.codec.binary.Base32;
 
 /**
- * Public keys as NATS writes them: a kind's letter, the Ed25519 key and a checksum, in base 32; and what is signed with them.
+ * Encodes and decodes NKeys and verifies their signatures. A public NKey is a prefix for its kind, the Ed25519 key and
+ * a checksum, in base 32.
  */
 public final class Nkeys {
-    /** What a key is for; its text begins with that letter. */
+    /** The role of a key, which determines the first letter of its encoding. */
     public enum Kind {
         OPERATOR(14),
         ACCOUNT(0),
         USER(20),
         SERVER(13),
-        /** For what is sealed, not for signatures. */
+        /** An xkey: for encryption, not for signatures. */
         CURVE(23);
 
         private final int prefix;
 
-        /** {@code letter} counts from A. */
+        /** {@code letter} is the position in the alphabet, with A as 0. */
         Kind(int letter) {
             prefix = letter << 3;
         }
@@ -36,9 +37,9 @@ public final class Nkeys {
     private static final Pattern ALPHABET = Pattern.compile("[A-Z2-7]{56}|[A-Z2-7]{58}");
 
     static final int KEY_BYTES = 32;
-    /** The letter that seeds begin with. */
+    /** The prefix of a seed, the letter S. */
     private static final int SEED = 18 << 3;
-    /** What X.509 puts before an Ed25519 key. */
+    /** The X.509 DER header that precedes an Ed25519 public key. */
     private static final byte[] DER_PREFIX = {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00};
 
     private Nkeys() {}
@@ -48,22 +49,25 @@ public final class Nkeys {
         return raw.length == 1 + KEY_BYTES + 2 && (raw[0] & 0xFF) == kind.prefix && hasChecksum(raw);
     }
 
-    /** True for a user's key: {@code U} and what follows. */
+    /** True for a public user key, which starts with {@code U}. */
     public static boolean isUser(String text) {
         return isPublic(Kind.USER, text);
     }
 
-    /** True for an account's key: {@code A} and what follows. */
+    /** True for a public account key, which starts with {@code A}. */
     public static boolean isAccount(String text) {
         return isPublic(Kind.ACCOUNT, text);
     }
 
-    /** True for a key that messages can be sealed for: {@code X} and what follows. */
+    /** True for a public xkey, which starts with {@code X}. */
     public static boolean isCurve(String text) {
         return isPublic(Kind.CURVE, text);
     }
 
-    /** The key without its letter and checksum. Throws {@link IllegalArgumentException} where it isn't one of that kind. */
+    /**
+     * Returns the key bytes without prefix and checksum. Throws {@link IllegalArgumentException} if the text isn't a
+     * public key of that kind.
+     */
     static byte[] raw(Kind kind, String text) {
         if (!isPublic(kind, text)) {
             throw new IllegalArgumentException("not a public key: " + text);
@@ -71,7 +75,7 @@ public final class Nkeys {
         return Arrays.copyOfRange(decode(text), 1, 1 + KEY_BYTES);
     }
 
-    /** The secret of a user's key. Throws {@link IllegalArgumentException} for another text. */
+    /** Returns the private key bytes of a user seed. Throws {@link IllegalArgumentException} for any other text. */
     static byte[] userSeed(String seed) {
         byte[] raw = decode(seed);
         int kind = raw.length == 2 + KEY_BYTES + 2 ? (raw[0] & 7) << 5 | (raw[1] & 0xF8) >> 3 : -1;
@@ -91,7 +95,7 @@ public final class Nkeys {
         return BASE_32.encodeToString(raw);
     }
 
-    /** True where the key has signed the message. {@code signature} is base 64 of either alphabet. */
+    /** True if the key signed the message. {@code signature} is in standard or URL-safe base 64. */
     public static boolean verify(String key, byte[] message, String signature) {
         byte[] raw = decode(key);
         if (raw.length != 1 + KEY_BYTES + 2 || !hasChecksum(raw)) {
@@ -125,7 +129,7 @@ public final class Nkeys {
         return (raw[raw.length - 2] & 0xFF) == (checksum & 0xFF) && (raw[raw.length - 1] & 0xFF) == checksum >> 8;
     }
 
-    /** CRC-16, as XMODEM has it, of all but the last two bytes, which hold it. */
+    /** The CRC-16/XMODEM of all but the last two bytes, which hold the checksum. */
     private static int checksum(byte[] raw) {
         int crc = 0;
         for (int i = 0; i < raw.length - 2; i++) {

@@ -11,7 +11,7 @@ import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
-/** A pair of Ed25519 keys. */
+/** An Ed25519 key pair. */
 public final class SigningKey {
     private final PrivateKey secret;
     private final String publicKey;
@@ -21,7 +21,7 @@ public final class SigningKey {
         this.publicKey = publicKey;
     }
 
-    /** For a server: its public key is the server's id. */
+    /** Generates a server key. Its public key is the server's id. */
     public static SigningKey ofServer() {
         return of(Nkeys.Kind.SERVER);
     }
@@ -38,7 +38,7 @@ public final class SigningKey {
         }
     }
 
-    /** A user's, from the seed that NATS writes: {@code SU} and what follows. Throws {@link IllegalArgumentException}. */
+    /** Creates a user key from its NKey seed, which starts with {@code SU}. Throws {@link IllegalArgumentException}. */
     public static SigningKey ofSeed(String seed) {
         byte[] raw = Nkeys.userSeed(seed);
         byte[] point = new byte[Nkeys.KEY_BYTES];
@@ -52,7 +52,7 @@ public final class SigningKey {
         }
     }
 
-    /** As NATS writes it. */
+    /** The public key in NKey encoding. */
     public String publicKey() {
         return publicKey;
     }

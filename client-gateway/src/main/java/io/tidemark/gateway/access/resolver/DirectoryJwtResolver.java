@@ -20,27 +20,27 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A directory with a file for each account: its public key and {@code .jwt}. Any thread. */
+/** Stores account JWTs in a directory, one file per account, named by its public key plus {@code .jwt}. Thread-safe. */
 public final class DirectoryJwtResolver extends JwtStore {
     private static final String SUFFIX = ".jwt";
 
     private final Path directory;
     private final Bounds bounds;
 
-    /** The accounts whose tokens stay whatever the bounds are: only stored tokens are renewed. Guarded by this. */
+    /** The accounts whose JWTs are never evicted, because only stored JWTs receive updates. Guarded by this. */
     private final Set<String> inUse = new HashSet<>();
 
     /**
-     * What a cache keeps beside the tokens that are in use.
+     * The eviction limits of a cache resolver. JWTs that are in use are never evicted.
      *
-     * @param limit how many tokens there may be in all; 0 for any number
-     * @param ttl how long a token stays after it was stored or in use; zero for ever
+     * @param limit the maximum total number of JWTs; 0 for unlimited
+     * @param ttl how long a JWT is kept after it was stored or last in use; zero means forever
      */
     public record Bounds(long limit, Duration ttl) {
         public static final Bounds NONE = new Bounds(0, Duration.ZERO);
     }
 
-    /** Makes the directory where there is none; throws {@link UncheckedIOException} where that fails. */
+    /** Creates the directory if it is missing. Throws {@link UncheckedIOException} if that fails. */
     public DirectoryJwtResolver(Path directory, Bounds bounds) {
         this.bounds = bounds;
         this.directory = directory;
@@ -66,12 +66,12 @@ public final class DirectoryJwtResolver extends JwtStore {
         return token;
     }
 
-    /** Marks the account's token as in use. */
+    /** Marks the account's JWT as in use. */
     public synchronized void keep(String account) {
         inUse.add(account);
     }
 
-    /** Removes the tokens beyond the bounds, oldest first. Throws {@link UncheckedIOException}. */
+    /** Evicts the JWTs that exceed the bounds, oldest first. Throws {@link UncheckedIOException}. */
     public synchronized void trim(Instant now) {
         if (bounds.equals(Bounds.NONE)) {
             return;
@@ -113,7 +113,7 @@ public final class DirectoryJwtResolver extends JwtStore {
         }
     }
 
-    /** A reader sees the old or the new one whole. */
+    /** Replaces the file atomically: a reader sees either the old or the new JWT. */
     @Override
     public synchronized Stored store(Jwt jwt, String token) {
         Stored stored = compare(jwt, token, read(jwt.subject()));
@@ -127,7 +127,9 @@ public final class DirectoryJwtResolver extends JwtStore {
         }
     }
 
-    /** Keeps the file under another name, so that it is known what was deleted. False where there was none. */
+    /**
+     * Renames the file instead of removing it, to remember which JWT was deleted. Returns false if there was no file.
+     */
     public synchronized boolean delete(String account) {
         Path file = file(account);
         if (!Files.exists(file)) {
@@ -142,13 +144,16 @@ public final class DirectoryJwtResolver extends JwtStore {
         }
     }
 
-    /** True where this token, or a newer one of the account, was deleted here. */
+    /** True if this JWT, or a newer one for the same account, was deleted on this node. */
     boolean hasDeleted(Jwt jwt) {
         return read(deleted(jwt.subject())).flatMap(Jwt::read).stream()
                 .anyMatch(former -> former.issuedAt() >= jwt.issuedAt());
     }
 
-    /** The same tokens, without those that were deleted here. Other nodes don't answer for a deleted account: that is no failure. */
+    /**
+     * Wraps {@code others} to hide the JWTs that were deleted on this node. Other nodes don't respond for a deleted
+     * account, so a failed lookup of one counts as not found.
+     */
     public JwtResolver withoutDeleted(JwtResolver others) {
         return account -> others.find(account)
                 .exceptionallyCompose(failure -> Files.exists(deleted(account))
@@ -158,7 +163,7 @@ public final class DirectoryJwtResolver extends JwtStore {
                         text -> Jwt.read(text).filter(this::hasDeleted).isEmpty()));
     }
 
-    /** The accounts whose tokens are here. */
+    /** The accounts whose JWTs are stored. */
     List<String> accounts() {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
@@ -171,7 +176,7 @@ public final class DirectoryJwtResolver extends JwtStore {
         }
     }
 
-    /** Only for what {@code Nkeys} takes for an account's key. */
+    /** The caller must have validated {@code account} as an account key with {@code Nkeys}. */
     private Path file(String account) {
         return directory.resolve(account + SUFFIX);
     }

@@ -18,20 +18,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What the system account may ask of a {@link DirectoryJwtResolver}: {@code nsc push} and its like. Every node answers for itself.
- * One thread.
+ * Handles the system account's requests to a {@link DirectoryJwtResolver}, such as those of {@code nsc push}. Every
+ * node sends its own response. Used by a single thread.
  */
 public final class JwtRequests {
-    /** The subjects that requests come to. */
+    /** The request subjects. */
     public static final List<String> SUBJECTS =
             List.of("$SYS.REQ.CLAIMS.*", "$SYS.REQ.ACCOUNT.*.CLAIMS.*", "$SYS.ACCOUNT.*.CLAIMS.UPDATE");
 
-    /** Those of the {@link #SUBJECTS} that a cache hears: it has only some tokens, so it answers no questions about them. */
+    /**
+     * The subset of {@link #SUBJECTS} that a cache resolver subscribes to. A cache has only some of the JWTs, so it
+     * answers no queries.
+     */
     public static final List<String> CHANGES = Stream.concat(
                     JwtUpdates.SUBJECTS.stream(), Stream.of("$SYS.REQ.CLAIMS.DELETE"))
             .toList();
 
-    /** Asks for all tokens. */
+    /** The subject that requests all JWTs. */
     public static final String PACK = "$SYS.REQ.CLAIMS.PACK";
 
     private final DirectoryJwtResolver directory;
@@ -41,8 +44,8 @@ public final class JwtRequests {
     private final JwtUpdates updates;
 
     /**
-     * @param server writes what says which node answers
-     * @param changed hears of each account with another token
+     * @param server writes the fields that identify the responding node
+     * @param changed called for each account whose JWT has changed
      */
     public JwtRequests(
             DirectoryJwtResolver directory,
@@ -58,7 +61,7 @@ public final class JwtRequests {
         updates = new JwtUpdates(directory, accounts, server, changed);
     }
 
-    /** The answers, in order; none for a request that isn't for this node. */
+    /** Returns the responses in order; none if this node has nothing to respond with. */
     public List<Bytes> answer(String subject, Bytes body) {
         String[] tokens = subject.split("\\.", -1);
         String text = body.utf8();
@@ -82,22 +85,22 @@ public final class JwtRequests {
                 : List.of();
     }
 
-    /** The subject that asks other nodes for the account's token. */
+    /** The subject on which to request the account's JWT from other nodes. */
     public static String lookUpSubject(String account) {
         return "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP";
     }
 
-    /** Removes the tokens that are beyond the bounds of a cache. */
+    /** Evicts the JWTs that exceed the bounds of a cache resolver. */
     public void trim() {
         directory.trim(Instant.now());
     }
 
-    /** The accounts whose tokens are in the directory. */
+    /** The accounts whose JWTs are in the directory. */
     public List<String> storedAccounts() {
         return directory.accounts();
     }
 
-    /** Tells whether another node has the same tokens. */
+    /** A hash of all stored JWTs, used to check whether another node has the same ones. */
     public Bytes digest() {
         StringBuilder all = new StringBuilder();
         for (String account : directory.accounts()) {
@@ -112,7 +115,7 @@ public final class JwtRequests {
         }
     }
 
-    /** Takes over a token, bare or as another node has packed it, where it is newer. */
+    /** Stores a JWT, either bare or as an entry of another node's pack, if it is newer than the stored one. */
     public void take(Bytes packed) {
         String text = packed.utf8();
         String token = text.substring(text.indexOf('|') + 1);
@@ -123,7 +126,7 @@ public final class JwtRequests {
         }
     }
 
-    /** Each account with its token, and an empty message at the end. */
+    /** One {@code account|JWT} message per account, followed by an empty message. */
     private List<Bytes> pack() {
         List<Bytes> all = new ArrayList<>();
         for (String account : directory.accounts()) {
@@ -133,7 +136,7 @@ public final class JwtRequests {
         return all;
     }
 
-    /** The request is a JWT of an operator that names the accounts. */
+    /** The request is a JWT that is self-signed by an operator and lists the accounts to delete. */
     private Bytes delete(String token) {
         if (!allowDelete) {
             return updates.refused("", "delete accounts request by an operator is not enabled: see allow_delete");

@@ -4,13 +4,13 @@ import io.tidemark.gateway.access.jwt.Jwt;
 import io.tidemark.gateway.access.jwt.JwtResolver;
 import java.util.Optional;
 
-/** Where a node keeps the accounts' JWTs that are pushed to it. Any thread. */
+/** A resolver that also stores the account JWTs pushed to this node. Thread-safe. */
 public abstract sealed class JwtStore implements JwtResolver permits DirectoryJwtResolver, PushedJwtResolver {
-    /** What has become of a JWT. */
+    /** The outcome of storing a JWT. */
     public enum Stored {
         NEW,
         SAME,
-        /** The one that is there was issued later, and stays. */
+        /** The stored JWT was issued later and is kept. */
         OUTDATED
     }
 

@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the accounts' JWTs that the system account pushes, with any resolver. Every node answers for itself. One thread. */
+/**
+ * Handles the account JWTs that the system account pushes, with any type of resolver. Every node sends its own
+ * response. Used by a single thread.
+ */
 public final class JwtUpdates {
-    /** The last one is the older form of the second. */
+    /** The last subject is the older form of the second. */
     public static final List<String> SUBJECTS =
             List.of("$SYS.REQ.CLAIMS.UPDATE", "$SYS.REQ.ACCOUNT.*.CLAIMS.UPDATE", "$SYS.ACCOUNT.*.CLAIMS.UPDATE");
 
@@ -26,8 +29,8 @@ public final class JwtUpdates {
     private final Consumer<String> changed;
 
     /**
-     * @param server writes which node answers
-     * @param changed hears of each account with another JWT
+     * @param server writes the fields that identify the responding node
+     * @param changed called for each account whose JWT has changed
      */
     public JwtUpdates(JwtStore store, JwtAccounts accounts, Consumer<Json> server, Consumer<String> changed) {
         this.store = store;
@@ -36,7 +39,7 @@ public final class JwtUpdates {
         this.changed = changed;
     }
 
-    /** Says "jwt updated" only if this JWT is the account's from now on. */
+    /** Responds with "jwt updated" only if the pushed JWT is now the account's current one. */
     public List<Bytes> answer(String subject, Bytes body) {
         String[] tokens = subject.split("\\.", -1);
         String named = subject.equals(SUBJECTS.get(0)) ? "" : tokens[tokens.length - 3];

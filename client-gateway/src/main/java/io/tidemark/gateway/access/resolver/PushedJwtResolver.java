@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** For a resolver without a directory: the JWTs that were pushed since the node's start, in front of the resolver's own. */
+/**
+ * Wraps a resolver that has no directory. JWTs pushed since the node started are kept in memory and take precedence
+ * over the resolver's own.
+ */
 public final class PushedJwtResolver extends JwtStore {
     private final JwtResolver resolver;
     private final Map<String, String> pushed = new ConcurrentHashMap<>();
@@ -24,7 +27,10 @@ public final class PushedJwtResolver extends JwtStore {
                         token == null ? resolver.find(account) : CompletableFuture.completedFuture(Optional.of(token)));
     }
 
-    /** Waits for the resolver. If that can't be reached the JWT is taken: it may revoke somebody. */
+    /**
+     * Blocks on the resolver. If the resolver is unreachable, the JWT is accepted anyway, because it may contain a
+     * revocation.
+     */
     @Override
     Stored store(Jwt jwt, String token) {
         Optional<String> present = find(jwt.subject())
@@ -38,12 +44,12 @@ public final class PushedJwtResolver extends JwtStore {
         return stored;
     }
 
-    /** The resolver's own JWT of the account counts again. */
+    /** Drops the account's pushed JWT, so that the resolver's own applies again. */
     public void forget(String account) {
         pushed.remove(account);
     }
 
-    /** Forgets each pushed JWT for which the resolver has one that was issued later. */
+    /** Drops each pushed JWT for which the resolver has a newer one. */
     public CompletableFuture<Void> forgetOutdated() {
         return CompletableFuture.allOf(pushed.entrySet().stream()
                 .map(entry -> resolver.find(entry.getKey()).thenAccept(own -> {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** An HTTP server that has each account's JWT under its public key. */
+/** Fetches account JWTs from an HTTP server, by public key. */
 public final class UrlJwtResolver implements JwtResolver {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -17,12 +17,12 @@ public final class UrlJwtResolver implements JwtResolver {
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
 
-    /** {@code base} is what the key is appended to. */
+    /** {@code base} is the URL that the public key is appended to. */
     public UrlJwtResolver(String base) {
         this.base = base.endsWith("/") ? base : base + "/";
     }
 
-    /** Fails where the server can't be reached: that says nothing about the account. */
+    /** Fails if the server is unreachable, because that doesn't mean that the account is missing. */
     @Override
     public CompletableFuture<Optional<String>> find(String account) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(base + account))

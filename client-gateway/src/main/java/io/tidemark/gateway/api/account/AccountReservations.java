@@ -8,11 +8,17 @@ import io.tidemark.stream.model.config.StreamConfig;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** What an account's streams reserve of its limits: each its {@code max_bytes}, for every replica that counts. */
+/**
+ * Checks streams against their account's limits on stream count and storage. Each stream reserves its {@code max_bytes}
+ * for every replica that counts toward the limit.
+ */
 public final class AccountReservations {
     private AccountReservations() {}
 
-    /** For the meta group's leader. It leaves an account that it doesn't know to the gateway that does. */
+    /**
+     * The check that the meta leader runs. It accepts an account that it doesn't know, relying on the gateway that
+     * received the request.
+     */
     public static AccountBudgets of(JetStreamAccounts accounts) {
         return (account, present, config) -> {
             AccountLimits all = accounts.limits(account);
@@ -22,13 +28,16 @@ public final class AccountReservations {
         };
     }
 
-    /** How many streams the account may have, so that it has no more of those that the limits are for; unlimited as there. */
+    /**
+     * The account's maximum total number of streams: the limit plus the streams of other tiers. An unlimited value is
+     * returned unchanged.
+     */
     public static int maxStreams(AccountLimits limits, Collection<StreamAssignment> streams) {
         int max = limits.maxStreams();
         return max <= 0 ? max : max + streams.size() - covered(limits, streams);
     }
 
-    /** False where the account has as many of those that the limits are for as it may. */
+    /** False if the account has reached the stream limit of this tier. */
     public static boolean mayHaveAnother(AccountLimits limits, Collection<StreamAssignment> streams) {
         return limits.maxStreams() <= 0 || covered(limits, streams) < limits.maxStreams();
     }
@@ -39,7 +48,10 @@ public final class AccountReservations {
                 .count();
     }
 
-    /** For a stream that isn't among these; one without {@code max_bytes} asks for a single byte of each replica. */
+    /**
+     * Checks the storage for a stream that isn't in {@code streams}. A stream without {@code max_bytes} needs one byte
+     * per replica.
+     */
     public static boolean haveRoomForNew(
             AccountLimits limits, Collection<StreamAssignment> streams, StreamConfig config) {
         return haveRoom(
@@ -49,7 +61,7 @@ public final class AccountReservations {
                 config.limits().maxBytes() < 0 ? 1 : config.limits().maxBytes());
     }
 
-    /** For the config of one that may be among these. */
+    /** Checks the storage for a config whose stream may already be in {@code streams}. */
     public static boolean haveRoom(AccountLimits limits, Collection<StreamAssignment> streams, StreamConfig config) {
         return haveRoom(
                 limits,

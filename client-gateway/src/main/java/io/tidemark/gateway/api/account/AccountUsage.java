@@ -28,13 +28,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much the streams of accounts with a limit hold in the whole cluster. Of streams without a replica here the other nodes
- * are asked about once a second, as long as the account's streams are published to; of the others this node's replica tells.
+ * Tracks the cluster-wide storage usage of accounts that have a storage limit, and enforces that limit. A stream's size
+ * is read from the local replica if there is one. Otherwise the other nodes are polled about once a second, while the
+ * account's streams receive publishes.
  */
 public final class AccountUsage implements AccountQuota {
     private static final int DEAD_LETTERS_BIT = 1 << 30;
     private static final long FRESH_NANOS = 1_000_000_000L;
-    /** Summing up thousands of streams takes milliseconds: a full account may take a tenth of a thread's time with it. */
+    /**
+     * Summing thousands of streams takes milliseconds. This ratio limits a full account to a tenth of a thread's time.
+     */
     private static final int REST_PER_SUM = 9;
 
     private final JetStreamAccounts accounts;
@@ -42,7 +45,7 @@ public final class AccountUsage implements AccountQuota {
     private final IntFunction<Optional<ReplicaUsage>> heldHere;
     private final Function<Bytes, CompletableFuture<List<Bytes>>> others;
     private final LongSupplier nowNanos;
-    /** By account: those of its streams that have a limit in common. */
+    /** By account: the usage of each set of streams that share a limit. */
     private final Map<String, Map<Kind, Use>> uses = new ConcurrentHashMap<>();
 
     private Streams known = Streams.NONE;
@@ -50,8 +53,8 @@ public final class AccountUsage implements AccountQuota {
     private record Kind(Storage storage, int tier) {}
 
     /**
-     * @param heldHere what this node's replica of a stream holds
-     * @param others what the other nodes answer to a question of {@link #answer}
+     * @param heldHere returns the usage of this node's replica of a stream
+     * @param others asks the other nodes and returns the results of their {@link #answer}
      */
     public AccountUsage(
             JetStreamAccounts accounts,
@@ -83,8 +86,8 @@ public final class AccountUsage implements AccountQuota {
         }
         AccountLimits all = accounts.limits(assignment.account());
         if (all == null) {
-            // The node that has let the publisher in knows the account. A resolver that is down here must not stop its
-            // streams.
+            // The node that authenticated the publisher knows the account. A resolver outage on this node must not stop
+            // the account's streams.
             return accounts.isKnown(assignment.account())
                     ? new Claimed(0, 0, null, JetStreamApiError.NOT_ENABLED_FOR_ACCOUNT)
                     : null;
@@ -92,7 +95,7 @@ public final class AccountUsage implements AccountQuota {
         StreamConfig config = assignment.config();
         AccountLimits limits = all.of(config.replicas());
         if (limits == null) {
-            return new Claimed(0, 0, null); // an account without limits for such streams may have none
+            return new Claimed(0, 0, null); // the account has no tier for this stream, so it gets no storage
         }
         return limits.caps().bytes(config.storage()) < 0
                 ? null
@@ -108,7 +111,9 @@ public final class AccountUsage implements AccountQuota {
                 : room(assignment.account(), assignment.config());
     }
 
-    /** How many more bytes a stream of this config may hold; {@link Long#MAX_VALUE} for any number. */
+    /**
+     * The number of additional bytes that a stream with this config may store; {@link Long#MAX_VALUE} for unlimited.
+     */
     public long room(String account, StreamConfig config) {
         AccountLimits all = accounts.limits(account);
         AccountLimits limits = all == null ? null : all.of(config.replicas());
@@ -125,7 +130,7 @@ public final class AccountUsage implements AccountQuota {
                 .computeIfAbsent(new Kind(storage, limits.tier()), none -> new Use(account, storage));
     }
 
-    /** Forgets the accounts whose last stream is gone. On one thread. */
+    /** Drops the entries of accounts whose last stream was deleted. Called on a single thread. */
     public void update(MetaImage next) {
         for (int number : next.streams().since(known)) {
             StreamAssignment before = known.get(number);
@@ -136,8 +141,10 @@ public final class AccountUsage implements AccountQuota {
         known = next.streams();
     }
 
-    /** Tells another node how much the replicas here hold of the account that it names: each stream's number and bytes,
-     * and the same for its {@link #deadLettersOf dead letters}. */
+    /**
+     * Answers another node's query with the usage of the account's local replicas: each stream's number and bytes, and
+     * the same for its {@link #deadLettersOf dead letters}.
+     */
     public Bytes answer(Bytes account) {
         BytesWriter answer = new BytesWriter(64);
         for (StreamAssignment stream : image.get().streams(account.utf8())) {
@@ -150,12 +157,12 @@ public final class AccountUsage implements AccountQuota {
         return answer.toBytes();
     }
 
-    /** A number that no stream has: builds of format 6 pass it over. */
+    /** A number that no stream has, so that nodes running format 6 ignore the entry. */
     private static int deadLettersOf(int stream) {
         return stream | DEAD_LETTERS_BIT;
     }
 
-    /** What an account's streams of one storage hold, and what is about to be stored there. */
+    /** The bytes stored, and about to be stored, in an account's streams of one storage type and tier. */
     private final class Use {
         private final String account;
         private final Storage storage;
@@ -168,11 +175,11 @@ public final class AccountUsage implements AccountQuota {
         private long sumTookNanos;
         private double held;
 
-        /** That part of {@link #held}. */
+        /** The part of {@link #held} that is dead letters. */
         private double deadLetters;
-        /** Claimed since the sum, and released since. */
+        /** Bytes whose claims were released since the last sum. */
         private long stored;
-        /** Claimed and not released. */
+        /** Bytes claimed and not yet released. */
         private long claimed;
 
         Use(String account, Storage storage) {
@@ -185,7 +192,7 @@ public final class AccountUsage implements AccountQuota {
             return (long) Math.max(0, limits.caps().bytes(storage) - taken());
         }
 
-        /** Sums up anew if the sum is old, or leaves no room for so many bytes. */
+        /** Recomputes the sum if it is stale or leaves no room for the wanted bytes. */
         private void refresh(AccountLimits limits, double wanted) {
             long now = nowNanos.getAsLong();
             if (!hasAsked || now - askedAtNanos > FRESH_NANOS) {
@@ -284,7 +291,7 @@ public final class AccountUsage implements AccountQuota {
                         heard.merge((int) reader.varint(), reader.varint(), Math::max);
                     }
                 }
-                // A node that didn't answer in time still holds what it held.
+                // Keep the last known usage for a node that didn't respond in time.
                 Streams present = image.get().streams();
                 heldElsewhere.forEach((stream, bytes) -> {
                     if (present.containsKey(stream & ~DEAD_LETTERS_BIT)) {

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer's dead letters are written into another stream, so whoever asks for them needs the right to write there. */
+/**
+ * Checks that a client may configure dead letters for a consumer. They are written to another stream, so the client
+ * needs permission to write to that stream.
+ */
 public final class DeadLetterPermissions {
     private DeadLetterPermissions() {}
 
-    /** @param known the consumer of that name, if there is one: a target that it has already needs no right */
+    /** @param known the existing consumer of that name, if any; keeping its current target needs no permission */
     public static Optional<Rejected> check(
             MetaImage image,
             String account,

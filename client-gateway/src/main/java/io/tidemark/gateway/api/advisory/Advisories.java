@@ -14,7 +14,10 @@ import io.tidemark.stream.model.StreamState;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Publishes under {@code $JS.EVENT.} what happens to streams and consumers, where a subscriber or a stream takes it. Any thread. */
+/**
+ * Publishes advisories about streams and consumers on {@code $JS.EVENT.} subjects, if a subscriber or a stream would
+ * receive them. Thread-safe.
+ */
 public final class Advisories implements io.tidemark.stream.leader.context.AdvisorySink {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
     private static final String ACK_METRIC = "$JS.EVENT.METRIC.CONSUMER.ACK.";
@@ -24,14 +27,14 @@ public final class Advisories implements io.tidemark.stream.leader.context.Advis
     private final ServerIdentity server;
     private final LongSupplier nowNanos;
 
-    /** The time is since the epoch. */
+    /** {@code nowNanos} is the time since the epoch. */
     public Advisories(ApiReplies replies, ServerIdentity server, LongSupplier nowNanos) {
         this.replies = replies;
         this.server = server;
         this.nowNanos = nowNanos;
     }
 
-    /** A request was answered. */
+    /** Publishes the audit advisory for an answered request. */
     public void apiAudit(ApiRequest request, Bytes response) {
         publish(
                 request.account(),
@@ -86,7 +89,7 @@ public final class Advisories implements io.tidemark.stream.leader.context.Advis
                         event, stream, state, request.client().view()));
     }
 
-    /** The error is empty where the backup is whole. */
+    /** {@code error} is empty if the backup succeeded. */
     public void snapshotCompleted(ApiRequest request, String stream, long startNanos, String error) {
         publish(
                 request.account(),
@@ -125,7 +128,7 @@ public final class Advisories implements io.tidemark.stream.leader.context.Advis
         consumerAction(account, "CREATED", stream, consumer, Action.CREATE);
     }
 
-    /** A consumer was deleted, by request or for its inactivity. */
+    /** A consumer was deleted, by request or for inactivity. */
     public void consumerDeleted(String account, String stream, String consumer) {
         consumerAction(account, "DELETED", stream, consumer, Action.DELETE);
     }
@@ -180,7 +183,7 @@ public final class Advisories implements io.tidemark.stream.leader.context.Advis
         paused(subject, false, pauseUntilNanos);
     }
 
-    /** A consumer was paused or goes on; {@code untilNanos} is 0 where somebody ended its pause. */
+    /** A consumer was paused or resumed. {@code untilNanos} is 0 if a request cancelled the pause. */
     public void paused(Subject subject, boolean isPaused, long untilNanos) {
         consumer(
                 subject,

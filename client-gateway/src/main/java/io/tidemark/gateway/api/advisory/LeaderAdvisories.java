@@ -4,16 +4,16 @@ import io.tidemark.gateway.api.request.ApiReplies;
 import io.tidemark.gateway.api.request.RandomName;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.json.api.AdvisoryJson;
-import io.tidemark.gateway.json.api.AdvisoryJson.Carried;
 import io.tidemark.gateway.json.api.AdvisoryJson.Event;
+import io.tidemark.gateway.json.api.AdvisoryJson.ReplicatedAsset;
 import io.tidemark.raft.GroupStatus;
 import io.tidemark.storage.Bytes;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes who leads streams and consumers, and which of them nobody can lead: in their account, and in the system account,
- * which is also told whose they are. Any thread.
+ * Publishes the leader-elected and quorum-lost advisories of streams and consumers, both in their own account and in
+ * the system account. The system account's copy also names the owning account. Thread-safe.
  */
 public final class LeaderAdvisories {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
@@ -23,7 +23,7 @@ public final class LeaderAdvisories {
     private final String systemAccount;
     private final LongSupplier nowNanos;
 
-    /** The time is since the epoch. */
+    /** {@code nowNanos} is the time since the epoch. */
     public LeaderAdvisories(ApiReplies replies, ServerIdentity server, String systemAccount, LongSupplier nowNanos) {
         this.replies = replies;
         this.server = server;
@@ -31,7 +31,7 @@ public final class LeaderAdvisories {
         this.nowNanos = nowNanos;
     }
 
-    /** This node leads it from now on; {@code consumer} is empty for the stream. */
+    /** This node has become the leader. {@code consumer} is empty for the stream itself. */
     public void elected(String account, String stream, String consumer, GroupStatus group) {
         publish(
                 "LEADER_ELECTED",
@@ -42,12 +42,12 @@ public final class LeaderAdvisories {
                 (event, carried) -> AdvisoryJson.leaderElected(event, carried, server.name()));
     }
 
-    /** Most of those that carry it are out of reach; {@code consumer} is empty for the stream. */
+    /** No majority of the replicas is reachable. {@code consumer} is empty for the stream itself. */
     public void quorumLost(String account, String stream, String consumer, GroupStatus group) {
         publish("QUORUM_LOST", account, stream, consumer, group, AdvisoryJson::quorumLost);
     }
 
-    /** This node leads the meta group from now on. */
+    /** This node has become the meta leader. */
     public void domainLeaderElected(GroupStatus group) {
         String to = ADVISORY + "DOMAIN.LEADER_ELECTED";
         if (replies.isTaken(systemAccount, to)) {
@@ -64,7 +64,7 @@ public final class LeaderAdvisories {
             String stream,
             String consumer,
             GroupStatus group,
-            BiFunction<Event, Carried, Bytes> json) {
+            BiFunction<Event, ReplicatedAsset, Bytes> json) {
         String to = ADVISORY
                 + (consumer.isEmpty()
                         ? "STREAM." + what + "." + stream
@@ -76,11 +76,13 @@ public final class LeaderAdvisories {
         }
         Event event = event();
         if (isOwnTaken) {
-            replies.publish(account, to, json.apply(event, new Carried("", stream, consumer, group.members())));
+            replies.publish(account, to, json.apply(event, new ReplicatedAsset("", stream, consumer, group.members())));
         }
         if (isSystemTaken) {
             replies.publish(
-                    systemAccount, to, json.apply(event, new Carried(account, stream, consumer, group.members())));
+                    systemAccount,
+                    to,
+                    json.apply(event, new ReplicatedAsset(account, stream, consumer, group.members())));
         }
     }
 

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has events told of who leads the streams and consumers with several replicas, and of those that have lost their majority:
- * each by one node. A new leader tells that it leads; of a lost majority the first by name tells of those that are left. Owned
- * by the meta thread.
+ * Triggers the leader-elected and quorum-lost advisories of replicated streams and consumers. One node publishes each:
+ * a new leader announces itself, and a lost quorum is announced by the first surviving replica in name order. Owned by
+ * the meta thread.
  */
 public final class LeaderChangeWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderChangeWatcher.class);
@@ -42,14 +42,14 @@ public final class LeaderChangeWatcher {
     private Streams known = Streams.NONE;
     /** Numbers of the streams that this node leads. */
     private final Set<Integer> led = new HashSet<>();
-    /** Since when groups have no majority, or when that was told last. */
+    /** By group: when it lost its quorum, or when that was last announced. */
     private final Map<GroupId, Long> lost = new HashMap<>();
-    /** The last one in which this node has led the meta group. */
+    /** The last term in which this node led the meta group. */
     private long ledTerm;
 
     /**
-     * @param groups those of this node
-     * @param isAlive whether another node was heard of within the last seconds
+     * @param groups returns the status of this node's groups
+     * @param isAlive whether another node was seen in the last few seconds
      */
     public LeaderChangeWatcher(
             PeerId self,
@@ -64,7 +64,7 @@ public final class LeaderChangeWatcher {
         this.nowNanos = nowNanos;
     }
 
-    /** This node leads the stream from now on, or another one does. */
+    /** Called when this node, or another one, becomes the stream's leader. */
     public void leads(int number, boolean isSelf) {
         if (!isSelf) {
             led.remove(number);
@@ -77,7 +77,7 @@ public final class LeaderChangeWatcher {
         }
     }
 
-    /** Streams and consumers that are new here have a leader, too. */
+    /** Also announces the leader of streams and consumers that are new in this image. */
     public void update(MetaImage image) {
         for (int number : image.streams().since(known)) {
             StreamAssignment stream = image.streams().get(number);
@@ -92,8 +92,8 @@ public final class LeaderChangeWatcher {
     }
 
     /**
-     * Announces an elected leader, unless it is the only replica. {@code before} has what was announced already, if
-     * anything.
+     * Announces an elected leader, unless it is the only replica. {@code before} is the state that was already
+     * announced, if any.
      */
     private void elected(StreamAssignment stream, @Nullable StreamAssignment before) {
         GroupStatus group =
@@ -117,7 +117,7 @@ public final class LeaderChangeWatcher {
         }
     }
 
-    /** The meta group has a leader. */
+    /** Called when the meta group has a leader. */
     public void metaLed(GroupStatus group) {
         long term = group.leadership().term();
         if (group.leadership().isLeader() && term > ledTerm) {
@@ -126,7 +126,7 @@ public final class LeaderChangeWatcher {
         }
     }
 
-    /** Looks for groups without a majority. Never throws: a timer that fails once is silent for ever. */
+    /** Checks for groups without a quorum. Never throws, because a periodic task that throws is never run again. */
     public void tick() {
         try {
             tellOfLost();

@@ -4,7 +4,10 @@ import io.tidemark.gateway.api.request.RequestLimit;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Tells the system account when this node's disk has become full, and when its API has turned requests away. One thread. */
+/**
+ * Publishes advisories in the system account when this node's disk becomes full and when the API's request limit
+ * rejects requests. Used by a single thread.
+ */
 public final class ResourceAdvisories {
     public static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
@@ -22,7 +25,7 @@ public final class ResourceAdvisories {
         this.requests = requests;
     }
 
-    /** Tells what has happened since the last look. */
+    /** Publishes the advisories for events since the last call. */
     public void tick() {
         boolean isFull = isDiskFull.getAsBoolean();
         if (isFull && !wasDiskFull) {

@@ -1,12 +1,12 @@
 package io.tidemark.gateway.api.backup;
 
-/** Lets a backup rest between its pages while its stream is busy, so that publishers keep nine tenths of their rate. */
+/** Pauses a backup between pages while its stream is busy, so that publishers keep 90% of their throughput. */
 final class BackupThrottle {
-    /** A backup takes one part in so many of a node's processors. */
+    /** A backup may use {@code 1/SHARE} of the node's total CPU time. */
     private static final int SHARE = 12;
-    /** A page that took long has mostly waited for its client. */
+    /** Caps the pause, because a slow page has mostly been waiting for the client. */
     private static final long MAX_REST_NANOS = 500_000_000L;
-    /** A stream is busy from one message in this time on. */
+    /** A stream is busy if it receives more than one message per this interval. */
     private static final long BUSY_GAP_NANOS = 2_000_000L;
 
     private final int restPerWork;
@@ -19,7 +19,9 @@ final class BackupThrottle {
         lookedAtNanos = nowNanos;
     }
 
-    /** How long to rest behind a page, at whose reading the stream ended with {@code sequence}. */
+    /**
+     * Returns how long to pause after a page. {@code sequence} is the stream's last sequence when the page was read.
+     */
     long restNanos(long sequence, long begunAtNanos, long nowNanos) {
         boolean isBusy = sequence - lastSequence > (nowNanos - lookedAtNanos) / BUSY_GAP_NANOS;
         lastSequence = sequence;

@@ -9,13 +9,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Cuts a backup into messages for the client that takes it, and waits while too much of it is on its way. Written by one
- * thread; acks come from any.
+ * Splits a backup into chunk messages for the client, and blocks while the window of unacked bytes is full. Written by
+ * one thread; acks may arrive on any thread.
  */
 final class ChunkOutput extends BlockOutput {
     private static final long ACK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Sends one chunk; without a reply subject it needs no ack. Returns false where nobody listens. */
+    /** Sends one chunk; a chunk without a reply subject needs no ack. Returns false if there is no subscriber. */
     interface Sender {
         boolean send(String reply, Bytes chunk);
     }
@@ -51,13 +51,13 @@ final class ChunkOutput extends BlockOutput {
         }
     }
 
-    /** What is left over leaves without asking for an ack. */
+    /** Sends the remaining bytes without requesting an ack. */
     @Override
     public void close() throws IOException {
         endBlock();
     }
 
-    /** The client has taken so many bytes. */
+    /** Records that the client has acked this many bytes. */
     void acked(long bytes) {
         lock.lock();
         try {

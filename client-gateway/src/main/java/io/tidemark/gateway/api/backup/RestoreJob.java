@@ -24,9 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a backup from a client, chunk by chunk, into a file; once it is whole, the stream is made of it. */
+/**
+ * Receives a backup from a client in chunks, writes it to a file, and restores the stream from that file once it is
+ * complete.
+ */
 public final class RestoreJob {
-    /** The type of the answer to the last chunk. */
+    /** The type of the response to the last chunk. */
     public static final String ANSWER = "stream_create_response";
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreJob.class);
@@ -41,16 +44,16 @@ public final class RestoreJob {
     private final Supplier<Bytes> restored;
     private final BlockingQueue<ApiRequest> chunks = new ArrayBlockingQueue<>(MAX_CHUNKS);
 
-    /** The chunk that is being written; null where none is. Owned by the job's thread. */
+    /** The chunk being written, or null. Owned by the job's thread. */
     private @Nullable ApiRequest taken;
 
-    /** What {@link #uploads} has counted. Owned by the job's thread. */
+    /** The bytes counted in {@link #uploads}. Owned by the job's thread. */
     private long uploadedBytes;
 
     /** Guarded by this. */
     private boolean hasEnded;
 
-    /** {@code restored} makes the answer that shows the new stream. */
+    /** {@code restored} builds the response with the new stream's info. */
     public RestoreJob(
             ApiServices services,
             Advisories advisories,
@@ -66,7 +69,7 @@ public final class RestoreJob {
         this.restored = restored;
     }
 
-    /** A chunk came; the empty one is the last. Any thread. */
+    /** Queues a chunk. An empty chunk marks the end. May be called on any thread. */
     public synchronized void take(ApiRequest chunk) {
         int size = chunk.payload().size();
         if (hasEnded) {
@@ -79,7 +82,7 @@ public final class RestoreJob {
         }
     }
 
-    /** Answers the chunks that still wait, and gives their memory back. */
+    /** Responds to the chunks that are still queued, and releases their memory. */
     private synchronized void end(Bytes answer) {
         hasEnded = true;
         for (ApiRequest chunk = chunks.poll(); chunk != null; chunk = chunks.poll()) {
@@ -117,7 +120,7 @@ public final class RestoreJob {
         }
     }
 
-    /** Returns the empty chunk at the end; null where none came for too long. */
+    /** Writes the chunks to the file. Returns the final empty chunk, or null on a timeout. */
     private @Nullable ApiRequest receive(Path file) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
             while (true) {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a backup of one stream to one client, page by page as the stream's leader gives them: the stream stays in use. What
- * is stored after the beginning stays out.
+ * Sends a backup of one stream to one client, reading it page by page from the stream's leader. The stream stays in
+ * use; messages stored after the backup began aren't included.
  */
 public final class SnapshotJob {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotJob.class);
@@ -47,7 +47,7 @@ public final class SnapshotJob {
     private final StreamStatus status;
     private final ChunkOutput out;
 
-    /** The client doesn't take it any more. */
+    /** The client has stopped receiving the backup. */
     static final class Abandoned extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -56,7 +56,7 @@ public final class SnapshotJob {
         }
     }
 
-    /** Acks of chunks come to {@code ackPrefix} with size and number. */
+    /** The ack subject of a chunk is {@code ackPrefix} followed by the chunk's size and number. */
     public SnapshotJob(
             ApiServices services,
             Advisories advisories,
@@ -78,7 +78,7 @@ public final class SnapshotJob {
                 request.windowSize());
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     public void acked(String size) {
         try {
             out.acked(Long.parseLong(size));
@@ -116,12 +116,12 @@ public final class SnapshotJob {
     }
 
     /**
-     * Waits for the client's subscription: it may come after the response. A wildcard that covers the subject counts only when
-     * the time is over, since it may be the inbox for the client's other answers, which drops the chunks.
+     * Waits for the client's subscription, which may arrive after the response. A matching wildcard subscription counts
+     * only after the timeout, because it may be the client's inbox for other responses, which drops the chunks.
      */
     private void awaitInterest() throws Abandoned {
         long until = System.nanoTime() + INTEREST_WAIT_NANOS;
-        while (!services.replies().isNamed(client.account(), request.deliverSubject())) {
+        while (!services.replies().hasExactSubscription(client.account(), request.deliverSubject())) {
             if (System.nanoTime() - until > 0) {
                 if (services.replies().hasSubscribers(client.account(), request.deliverSubject())) {
                     return;

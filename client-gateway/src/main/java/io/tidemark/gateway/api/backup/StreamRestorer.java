@@ -47,9 +47,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * Makes a stream of a backup. The backup is read to its end before anything is created, so a broken one changes nothing.
- * Until the stream is whole it has a subject that nobody publishes to, and then it gets its own ones; if filling it fails, it
- * is deleted again. Every step names the stream's id or number: its name may belong to another stream by then.
+ * Creates a stream from a backup. The whole backup is validated first, so a corrupt one changes nothing. While the
+ * stream is being filled it has a placeholder subject that no client publishes to; it gets its real subjects at the
+ * end, and is deleted if filling fails. Every step refers to the stream by id or number, because its name may belong to
+ * another stream by then.
  */
 public final class StreamRestorer {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -64,10 +65,10 @@ public final class StreamRestorer {
     private final RestoreRequest request;
     private final StreamConfig config;
     private final StreamConfig hidden;
-    /** By the sources' keys. */
-    private final Map<String, StreamCommand.Take> positions = new TreeMap<>();
+    /** The position reached in each source, by the source's key. */
+    private final Map<String, StreamCommand.AppendSourced> positions = new TreeMap<>();
 
-    /** An expected no of the API, with its own code. */
+    /** An expected API error, with its own error code. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
         private final transient Rejected reason;
@@ -82,7 +83,9 @@ public final class StreamRestorer {
         }
     }
 
-    /** The config is complete; {@code hidden} is the one for as long as the stream is filled. */
+    /**
+     * {@code config} is the final, completed config; {@code hidden} is the one used while the stream is being filled.
+     */
     public StreamRestorer(
             ApiServices services,
             String account,
@@ -104,7 +107,7 @@ public final class StreamRestorer {
         return config;
     }
 
-    /** Blocks until the stream is there, whole. */
+    /** Blocks until the stream is fully restored. */
     void restore(Path file, RestoreMemory memory) throws IOException {
         try (BackupReader reader = BackupReader.open(file, config.name(), request.firstSequence(), memory)) {
             restore(reader);
@@ -135,10 +138,10 @@ public final class StreamRestorer {
                 restore(id, stream, contents.consumers().get(i).name(), consumers.get(i), lastSequence);
             }
             fill(stream, reader, lastSequence);
-            for (StreamCommand.Take position : positions.values()) {
+            for (StreamCommand.AppendSourced position : positions.values()) {
                 propose(stream, position);
             }
-            // An update without an answer may still commit, and publishers get acks from then on.
+            // An update that gets no response may still commit, and publishers get acks from then on.
             mayBeOpen = true;
             MetaReply opened = services.meta().updateStream(id, config).join();
             mayBeOpen = opened instanceof MetaReply.Put;
@@ -150,7 +153,9 @@ public final class StreamRestorer {
         }
     }
 
-    /** A stream that an operator has given subjects meanwhile stays: it may hold acknowledged messages. */
+    /**
+     * Keeps the stream if an operator has given it subjects in the meantime, since it may hold acknowledged messages.
+     */
     private void deleteUnfinished(StreamId id) {
         MetaClient meta = services.meta();
         meta.caughtUp().join();
@@ -169,14 +174,17 @@ public final class StreamRestorer {
         return state.isEmpty() ? request.lastSequence() : accepted(BackupJson.readLastSequence(state));
     }
 
-    /** Its log takes messages only behind its config. */
+    /** The stream's log accepts messages only after its config. */
     private void awaitConfig(int stream, long revision) {
         services.streams()
                 .ask(new StreamRequest.DescribeStream(stream, revision, false, null, 0), DEADLINE)
                 .join();
     }
 
-    /** Before there are messages, so that none is delivered by its old position, and none goes for lack of interest. */
+    /**
+     * Restores a consumer. Runs before the messages are added, so that none is delivered from the consumer's initial
+     * position and none is removed for lack of interest.
+     */
     private void restore(StreamId id, int stream, String name, RestoredConsumer consumer, long lastSequence)
             throws IOException {
         ConsumerConfig complete =
@@ -215,7 +223,10 @@ public final class StreamRestorer {
         propose(stream, batch.take(lastSequence));
     }
 
-    /** The sources go on behind what the stream has of them already, wherever those streams are now. */
+    /**
+     * Records the source position in a message's headers. Each source then resumes after the messages already restored,
+     * wherever its stream is now.
+     */
     private void note(Bytes headers) {
         String header = config.origins().sources().isEmpty() ? null : HeaderBlock.value(headers, SourceHeader.HEADER);
         SourceHeader mark = header == null ? null : SourceHeader.parse(header).orElse(null);
@@ -226,13 +237,13 @@ public final class StreamRestorer {
             if (mark.isOf(source)) {
                 positions.put(
                         source.key(),
-                        new StreamCommand.Take(
+                        new StreamCommand.AppendSourced(
                                 source.key(), 0, new MessageBlock.Builder(0).build(), mark.sequence(), ""));
             }
         }
     }
 
-    /** Repeats what may be lost: neither command does anything the second time. */
+    /** Retries a command that may have been lost. The commands are idempotent. */
     private void propose(int stream, StreamCommand command) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -272,7 +283,7 @@ public final class StreamRestorer {
         throw new RefusedException(((Checked.Refused<T>) checked).reason());
     }
 
-    /** Messages on their way into the stream. */
+    /** A batch of messages to be stored in the stream. */
     private static final class Batch {
         private MessageBlock.Builder builder = new MessageBlock.Builder(BATCH_BYTES);
         private List<SequenceRange> places = new ArrayList<>();
@@ -291,8 +302,9 @@ public final class StreamRestorer {
             return builder.size() >= BATCH_BYTES || builder.count() >= BATCH_MESSAGES;
         }
 
-        StreamCommand.Place take(long lastSequence) {
-            StreamCommand.Place command = new StreamCommand.Place(builder.build(), places, lastSequence);
+        StreamCommand.AppendAtSequences take(long lastSequence) {
+            StreamCommand.AppendAtSequences command =
+                    new StreamCommand.AppendAtSequences(builder.build(), places, lastSequence);
             builder = new MessageBlock.Builder(BATCH_BYTES);
             places = new ArrayList<>();
             return command;

@@ -9,9 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the restores that are under way take of this node: of the disk for their uploads, and of the heap. Any thread. */
+/**
+ * Tracks and limits the resources that running restores use on this node: disk space for their uploads, and heap.
+ * Thread-safe.
+ */
 public final class Uploads {
-    /** A backup may be somewhat larger than its stream: it holds consumers, and perhaps deleted messages. */
+    /** A backup may be somewhat larger than its stream: it also holds consumers, and possibly deleted messages. */
     private static final long SPARE_BYTES = 1 << 20;
 
     private static final int SPARE_SHARE = 4;
@@ -31,7 +34,7 @@ public final class Uploads {
         return memory;
     }
 
-    /** Counts so many more bytes, or says which limit has no room for them. */
+    /** Counts the additional bytes, or returns the error for the limit that they would exceed. */
     Optional<Rejected> add(String account, StreamConfig stream, long bytes) {
         FreeStorage.Free free = room.free(account, stream);
         synchronized (this) {
@@ -51,7 +54,7 @@ public final class Uploads {
         return bytes - SPARE_BYTES - freeBytes / SPARE_SHARE <= freeBytes;
     }
 
-    /** The upload's file is gone. */
+    /** Releases the bytes of an upload whose file was deleted. */
     synchronized void remove(String account, long bytes) {
         byAccount.computeIfPresent(account, (name, held) -> held == bytes ? null : held - bytes);
         total -= bytes;

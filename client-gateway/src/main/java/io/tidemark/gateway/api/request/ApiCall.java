@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A request to one of the API's operations, understood as far as its subject goes.
+ * An API request whose subject has been parsed into an operation and its arguments.
  *
- * @param account whose streams it is about: the asker's, unless the subject names another one
- * @param arguments the subject's tokens behind the operation's name
- * @param frames of the loop that the request came from
+ * @param account the account whose streams it concerns: the requester's, unless the subject names another
+ * @param arguments the subject's tokens after the operation's name
+ * @param frames the frame operations of the event loop that received the request
  */
 public record ApiCall(
         ApiOperation operation,
@@ -30,18 +30,18 @@ public record ApiCall(
         JsonBody body,
         AccountLimits limits,
         FrameOperations frames) {
-    /** The same for the account that the first argument names, with the arguments behind it. */
+    /** Returns this call for the account named by the first argument, with the remaining arguments. */
     public ApiCall inNamedAccount() {
         return new ApiCall(
                 operation, request, arguments.get(0), arguments.subList(1, arguments.size()), body, limits, frames);
     }
 
-    /** Most operations' first argument. */
+    /** The first argument of most operations. */
     public String streamName() {
         return arguments.get(0);
     }
 
-    /** The second argument of most operations on consumers. */
+    /** The second argument of most consumer operations. */
     public String consumerName() {
         return arguments.get(1);
     }
@@ -54,7 +54,7 @@ public record ApiCall(
         return new ApiResponse(ApiErrorJson.success(operation.type(), fields), false, true, false);
     }
 
-    /** The answer of operations that only say that they were done. */
+    /** The response of operations that only report success. */
     public ApiResponse success() {
         return success(json -> json.flag("success", true));
     }
@@ -83,7 +83,7 @@ public record ApiCall(
         return refused(error.rejected());
     }
 
-    /** The answer where the meta group has refused the change. */
+    /** The response when the meta group has refused the change. */
     public CompletableFuture<ApiResponse> refused(MetaReply reply) {
         if (reply instanceof MetaReply.Refused refused) {
             return refused(refused.reason());
@@ -91,7 +91,7 @@ public record ApiCall(
         throw new IllegalStateException(operation.verb() + " answered with " + reply);
     }
 
-    /** Goes on with what was accepted. */
+    /** Continues with the accepted value, or responds with the validation error. */
     public <T> CompletableFuture<ApiResponse> with(
             Checked<T> checked, Function<T, CompletableFuture<ApiResponse>> next) {
         if (checked instanceof Checked.Accepted<T> accepted) {

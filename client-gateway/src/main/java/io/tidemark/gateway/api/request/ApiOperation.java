@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One thing that the API can do.
+ * The definition of one API operation.
  *
- * @param verb the subject's tokens behind the prefix that name it
- * @param type of its response, without the prefix that all types share
+ * @param verb the subject tokens after the API prefix that name the operation
+ * @param type the response type, without the prefix that all types share
  */
 public record ApiOperation(
         String verb, int minArguments, int maxArguments, String type, ErrorFields errorFields, Operation operation) {
@@ -23,22 +23,22 @@ public record ApiOperation(
         return arguments >= minArguments && arguments <= maxArguments;
     }
 
-    /** Whether it changes nothing. */
+    /** True if the operation is read-only. */
     public boolean isRead() {
         return READS.stream().anyMatch(verb::endsWith);
     }
 
-    /** As nats-server refuses it to the system account. */
+    /** Returns the operation with the response type that nats-server uses when it refuses it to the system account. */
     public ApiOperation forSystem() {
         return new ApiOperation(verb, minArguments, maxArguments, "system_response", ErrorFields.NONE, operation);
     }
 
-    /** How it's done. Called on an event loop: must not block. */
+    /** The operation's handler. Called on an event loop, so it must not block. */
     public interface Operation {
         CompletableFuture<ApiResponse> answer(ApiCall call);
     }
 
-    /** The fields that nats-server writes even beside an error. */
+    /** The fields that nats-server includes even in an error response. */
     public enum ErrorFields {
         NONE,
         PAGE,
@@ -54,7 +54,7 @@ public record ApiOperation(
             switch (this) {
                 case NONE -> {}
                 case PAGE -> page(json);
-                case STREAM_NAMES -> page(json).nothing("streams");
+                case STREAM_NAMES -> page(json).nullField("streams");
                 case STREAMS -> page(json).texts("streams", List.of());
                 case CONSUMERS -> page(json).texts("consumers", List.of());
                 case PURGED -> json.number("purged", 0);

@@ -3,19 +3,19 @@ package io.tidemark.gateway.api.request;
 import io.tidemark.storage.Bytes;
 
 /**
- * A response's JSON.
+ * The JSON response to an API request.
  *
- * @param failed whether it holds an error
- * @param audited whether the audit tells of it
- * @param denies whether it says that a stream or a consumer doesn't exist
- * @param then what begins once the response has left
+ * @param failed whether it is an error response
+ * @param audited whether an audit advisory is published for it
+ * @param isNotFound whether it reports that a stream or a consumer doesn't exist
+ * @param then runs after the response has been sent
  */
-public record ApiResponse(Bytes json, boolean failed, boolean audited, boolean denies, Runnable then) {
-    /** No answer at all. */
+public record ApiResponse(Bytes json, boolean failed, boolean audited, boolean isNotFound, Runnable then) {
+    /** No response is sent. */
     public static final ApiResponse SILENCE = new ApiResponse(Bytes.EMPTY, false, false, false);
 
-    public ApiResponse(Bytes json, boolean failed, boolean audited, boolean denies) {
-        this(json, failed, audited, denies, () -> {});
+    public ApiResponse(Bytes json, boolean failed, boolean audited, boolean isNotFound) {
+        this(json, failed, audited, isNotFound, () -> {});
     }
 
     public boolean isSilent() {
@@ -23,10 +23,10 @@ public record ApiResponse(Bytes json, boolean failed, boolean audited, boolean d
     }
 
     public ApiResponse unaudited() {
-        return new ApiResponse(json, failed, false, denies, then);
+        return new ApiResponse(json, failed, false, isNotFound, then);
     }
 
     public ApiResponse andThen(Runnable next) {
-        return new ApiResponse(json, failed, audited, denies, next);
+        return new ApiResponse(json, failed, audited, isNotFound, next);
     }
 }

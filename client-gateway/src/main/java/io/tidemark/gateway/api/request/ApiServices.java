@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * What the API stands on.
+ * The services and settings that the API handlers depend on.
  *
- * @param nowNanos since the epoch
- * @param scratch a directory for files that are deleted after use
- * @param isStrict whether unknown fields of requests are refused
+ * @param nowNanos the time since the epoch
+ * @param scratch a directory for temporary files
+ * @param isStrict whether requests with unknown fields are refused
  */
 public record ApiServices(
         MetaClient meta,

@@ -2,11 +2,11 @@ package io.tidemark.gateway.api.request;
 
 import io.tidemark.gateway.json.api.AdvisoryJson.ClientView;
 
-/** Tells who sent a request: asked only where somebody wants to know. Any thread. */
+/** Describes the sender of a request, on demand. Thread-safe. */
 public interface ClientDescription {
-    /** The connection, for the audit. */
+    /** The connection's details, for advisories such as the API audit. */
     ClientView view();
 
-    /** Whether it may publish to all that the subject covers, in the request's account. */
+    /** Whether the client may publish to every subject that the given one matches, in the request's account. */
     boolean mayPublish(String subject);
 }

@@ -1,9 +1,9 @@
 package io.tidemark.gateway.api.request;
 
-/** What became of a message to one of the API's subjects. */
+/** Whether the API handled a message to one of its subjects. */
 public enum Handling {
-    /** Taken; whatever answer there is comes later. */
+    /** The API accepted the message. Any response is sent later. */
     HANDLED,
-    /** Nothing listens there: the sender is told that there are no responders, unless some client subscribes. */
+    /** The API doesn't serve the subject. The sender gets "no responders" unless a client subscribes to it. */
     NOT_HANDLED
 }

@@ -5,18 +5,18 @@ import io.tidemark.stream.model.config.ServerLimits;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What accounts may do with JetStream; the gateway's accounts implement it. Any thread. */
+/** Provides each account's JetStream access and limits. Implemented by the gateway's accounts. Thread-safe. */
 public interface JetStreamAccounts {
-    /** Null where JetStream isn't enabled for the account. */
+    /** Returns null if JetStream isn't enabled for the account. */
     @Nullable
     AccountLimits limits(String account);
 
-    /** As {@link #limits} says, for each pull and direct get. */
+    /** Whether {@link #limits} is non-null. Called for every pull and direct get. */
     default boolean isEnabled(String account) {
         return limits(account) != null;
     }
 
-    /** False while this node hasn't got the account's JWT: then it can't tell whether JetStream is enabled. */
+    /** False until this node has the account's JWT. Until then it can't tell whether JetStream is enabled. */
     default boolean isKnown(String account) {
         return true;
     }
@@ -24,19 +24,19 @@ public interface JetStreamAccounts {
     boolean isSystem(String account);
 
     /**
-     * An account's limits: for all its streams together, or one set for those of each number of replicas, a tier.
+     * An account's limits: either one set for all its streams, or one set per replica count (a tier).
      *
-     * @param caps as the account's info shows them; -1 means unlimited
-     * @param server what configs are checked against
-     * @param tiers by replicas; empty where {@code caps} hold
-     * @param tier the replicas of the streams that these limits are for; 0: of all
+     * @param caps as the account info shows them; -1 means unlimited
+     * @param server the limits that configs are validated against
+     * @param tiers by replica count; empty if {@code caps} applies
+     * @param tier the replica count of the streams that these limits apply to; 0 for all streams
      */
     record AccountLimits(AccountCaps caps, ServerLimits server, Map<Integer, AccountCaps> tiers, int tier) {
         public AccountLimits(AccountCaps caps, ServerLimits server, Map<Integer, AccountCaps> tiers) {
             this(caps, server.with(account(caps)), Map.copyOf(tiers), 0);
         }
 
-        /** No limits, on a server with that cluster; the name is empty where there is none. */
+        /** No limits. {@code clusterName} is empty on a standalone server. */
         public static AccountLimits unlimited(String clusterName) {
             ServerLimits server = new ServerLimits(0, 0, 0, clusterName, ServerLimits.AccountLimits.NONE);
             return new AccountLimits(AccountCaps.UNLIMITED, server, Map.of());
@@ -50,7 +50,9 @@ public interface JetStreamAccounts {
                     Math.max(0, caps.memoryMaxStreamBytes()));
         }
 
-        /** What holds for a stream with so many replicas, where 0 means one; null where the account may have none of these. */
+        /**
+         * Returns the limits for a stream with this many replicas (0 means 1); null if the account has no such tier.
+         */
         public @Nullable AccountLimits of(int replicas) {
             if (tiers.isEmpty()) {
                 return this;
@@ -60,7 +62,7 @@ public interface JetStreamAccounts {
             return caps == null ? null : new AccountLimits(caps, server.with(account(caps)), Map.of(), of);
         }
 
-        /** How often what each replica of a stream holds counts; 0 where these limits aren't for that stream. */
+        /** The factor by which a stream's size counts toward these limits; 0 if they don't apply to the stream. */
         public int weight(int replicas) {
             return tier == 0 ? replicas : tier == replicas ? 1 : 0;
         }

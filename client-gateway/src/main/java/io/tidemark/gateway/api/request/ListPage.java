@@ -4,11 +4,11 @@ import io.tidemark.gateway.json.Json;
 import java.util.List;
 
 /**
- * A part of a sorted list.
+ * One page of a sorted list.
  *
- * @param total of the whole list
- * @param offset of the first item here; the total where the request asked for more
- * @param limit how many items a page has at most
+ * @param total the size of the whole list
+ * @param offset the index of the page's first item; equal to {@code total} if the requested offset was larger
+ * @param limit the maximum number of items per page
  */
 public record ListPage<T>(int total, int offset, int limit, List<T> items) {
     public static final int NAMES = 1024;

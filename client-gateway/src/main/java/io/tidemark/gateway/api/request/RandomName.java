@@ -2,7 +2,7 @@ package io.tidemark.gateway.api.request;
 
 import java.security.SecureRandom;
 
-/** Names that nobody chose: of ephemeral consumers and events. */
+/** Generates random names, such as ephemeral consumer names and advisory ids. */
 public final class RandomName {
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -5,18 +5,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds how many requests to this node's API are unanswered at once. Any thread. */
+/** Limits the number of API requests in flight on this node. Thread-safe. */
 public final class RequestLimit {
     private final int max;
     private final AtomicInteger unanswered = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
 
-    /** There is no bound where {@code max} isn't positive. */
+    /** There is no limit if {@code max} isn't positive. */
     public RequestLimit(int max) {
         this.max = max > 0 ? max : Integer.MAX_VALUE;
     }
 
-    /** Has the call answered, or refuses it where too many are unanswered. */
+    /** Runs the operation, or refuses the call if too many requests are in flight. */
     public CompletableFuture<ApiResponse> guard(ApiCall call, ApiOperation.Operation operation) {
         if (unanswered.get() >= max) {
             refused.incrementAndGet();
@@ -27,7 +27,7 @@ public final class RequestLimit {
         return answer.whenComplete((answered, failure) -> unanswered.decrementAndGet());
     }
 
-    /** How many were refused since the last call. */
+    /** Returns the number of requests refused since the last call. */
     public long takeRefused() {
         return refused.getAndSet(0);
     }

@@ -4,10 +4,10 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.stream.model.ApiLevel;
 
 /**
- * This server, as responses name it.
+ * The identity of this server, as responses show it.
  *
  * @param id the public id that INFO shows
- * @param clusterName empty on a server without a cluster
+ * @param clusterName empty on a standalone server
  * @param domain the JetStream domain, empty for none
  */
 public record ServerIdentity(String name, String id, String host, String clusterName, String domain) {
@@ -17,15 +17,15 @@ public record ServerIdentity(String name, String id, String host, String cluster
         return !clusterName.isEmpty();
     }
 
-    /** Whether this server is in the cluster that a request names; true where it names none. */
+    /** True if the cluster that a request names is this server's, or if it names none. */
     public boolean isIn(String cluster) {
         return cluster.isEmpty() || cluster.equals(clusterName());
     }
 
     /**
-     * The fields by which answers in the system account name the server.
+     * Writes the fields that identify the server in system account responses.
      *
-     * @param sequence counts what this server says there
+     * @param sequence the running number of this server's messages in that account
      */
     public void write(Json json, boolean hasJetStream, long sequence, long nowNanos) {
         json.text("name", name)

@@ -2,7 +2,10 @@ package io.tidemark.gateway.api.request;
 
 import io.tidemark.storage.Bytes;
 
-/** The status lines that a gateway answers with by itself; those of pulls and pushes are the stream leader's. */
+/**
+ * The status messages that a gateway sends itself. The other statuses of pull and push consumers come from the stream
+ * leader.
+ */
 public enum StatusLine {
     END_OF_BATCH(204, "EOB"),
     MESSAGE_NOT_FOUND(404, "Message Not Found"),
@@ -22,15 +25,15 @@ public enum StatusLine {
         this.line = "NATS/1.0 " + code + " " + text + "\r\n";
     }
 
-    /** The header block with the status alone. */
+    /** The header block with only the status line. */
     public Bytes headers() {
         return headers("");
     }
 
     /**
-     * The header block with more lines.
+     * The header block with additional header lines.
      *
-     * @param lines each ended by CRLF
+     * @param lines each terminated by CRLF
      */
     public Bytes headers(String lines) {
         return Bytes.utf8(line + lines + "\r\n");

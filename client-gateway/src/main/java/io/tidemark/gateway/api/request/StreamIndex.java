@@ -5,7 +5,7 @@ import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** The streams by account and name, as of the newest image. Any thread. */
+/** Looks up streams by account and name in the latest meta image. Thread-safe. */
 public final class StreamIndex {
     private final MetaClient meta;
 
@@ -13,7 +13,7 @@ public final class StreamIndex {
         this.meta = meta;
     }
 
-    /** The revision of the newest image. */
+    /** The revision of the latest meta image. */
     public long revision() {
         return meta.image().revision();
     }
@@ -23,9 +23,10 @@ public final class StreamIndex {
     }
 
     /**
-     * The stream's own revision that a change is part of: its leader waits for no change of another stream.
+     * Returns the stream's own revision that includes a change, so that its leader doesn't wait for a change to another
+     * stream.
      *
-     * @param changed the revision that the change was answered with
+     * @param changed the revision that the meta group returned for the change
      */
     public long revision(String account, String stream, long changed) {
         StreamAssignment found = find(account, stream);

@@ -3,7 +3,7 @@ package io.tidemark.gateway.api.request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A subject's tokens. */
+/** Splits a subject into its tokens. */
 public final class Tokens {
     private Tokens() {}
 

@@ -5,11 +5,11 @@ import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.config.StreamConfig.Storage;
 import java.util.List;
 
-/** What an account uses and may use: the answer to {@code $JS.API.INFO}. */
+/** The response to {@code $JS.API.INFO}: an account's usage and limits. */
 public final class AccountInfoJson {
     private AccountInfoJson() {}
 
-    /** What an account's streams take: bytes held and reserved, and how many streams and consumers there are. */
+    /** An account's usage: bytes stored and reserved, and the number of streams and consumers. */
     public record AccountUse(
             long memory, long storage, long reservedMemory, long reservedStorage, int streams, int consumers) {}
 
@@ -24,10 +24,10 @@ public final class AccountInfoJson {
             long storageMaxStreamBytes,
             boolean maxBytesRequired) {
         public static final AccountCaps UNLIMITED = new AccountCaps(-1, -1, -1, -1, -1, -1, -1, false);
-        /** Shown where each tier has its own. */
+        /** Shown as the overall limits if each tier has its own. */
         public static final AccountCaps NONE = new AccountCaps(0, 0, 0, 0, 0, 0, 0, false);
 
-        /** Bytes of that storage. */
+        /** The byte limit for the storage type. */
         public long bytes(Storage storage) {
             return switch (storage) {
                 case MEMORY -> maxMemory;
@@ -36,13 +36,13 @@ public final class AccountInfoJson {
         }
     }
 
-    /** How often the account used the API since the server's start. */
+    /** The account's API request and error counts since the server started. */
     public record ApiUse(long total, long errors) {}
 
-    /** What streams of so many replicas take and may take together. */
+    /** The usage and limits of all streams with this replica count. */
     public record TierUse(int replicas, AccountUse use, AccountCaps caps) {}
 
-    /** Writes the account's fields into the response; the domain is empty where there is none. */
+    /** Writes the account's fields into the response. {@code domain} is empty for none. */
     public static void write(
             Json json, AccountUse use, AccountCaps caps, List<TierUse> tiers, String domain, ApiUse api) {
         write(json, use, caps);

@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What a client says of a delivery: the payload of a publish to an ack subject, without its headers. */
+/**
+ * Parses the payload of a message to an ack subject: {@code +ACK}, {@code -NAK}, {@code +WPI}, {@code +NXT} or {@code
+ * +TERM}. Headers aren't part of it.
+ */
 public final class AckPayloadJson {
     private static final AckPayload PLAIN = new AckPayload(AckKind.ACK, 0, "", null);
     private static final AckPayload IN_PROGRESS = new AckPayload(AckKind.IN_PROGRESS, 0, "", null);
@@ -27,11 +30,11 @@ public final class AckPayloadJson {
     private AckPayloadJson() {}
 
     /**
-     * A payload read.
+     * A parsed ack payload.
      *
-     * @param delayNanos of a NAK, 0 means at once
-     * @param reason of a TERMINATE, empty where none was given
-     * @param next what a NEXT pulls
+     * @param delayNanos the redelivery delay of a NAK; 0 for immediate redelivery
+     * @param reason the reason of a TERMINATE; empty if none was given
+     * @param next the pull request of a NEXT
      */
     public record AckPayload(
             AckKind kind,
@@ -62,7 +65,7 @@ public final class AckPayloadJson {
                 : OTHER;
     }
 
-    /** The words go into a header of the dead letter, so they have to be one short line. */
+    /** The reason is copied into a header of the dead letter, so it must be a single short line. */
     private static String reason(String words) {
         StringBuilder line = new StringBuilder();
         words.codePoints()
@@ -71,7 +74,7 @@ public final class AckPayloadJson {
         return line.toString();
     }
 
-    /** What can't be read, or is negative, is no delay. */
+    /** An invalid or negative value means no delay. */
     private static long delay(String text) {
         if (text.isEmpty()) {
             return 0;
@@ -89,7 +92,7 @@ public final class AckPayloadJson {
         return Math.max(draft.delayNanos, 0);
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private long delayNanos;
     }

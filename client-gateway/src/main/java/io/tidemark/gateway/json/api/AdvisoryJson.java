@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Advisories and metrics: what the server tells of what it did. */
+/** Writes the JSON of JetStream advisories and metrics. */
 public final class AdvisoryJson {
     private static final String ADVISORY = "io.nats.jetstream.advisory.v1.";
     private static final String METRIC = "io.nats.jetstream.metric.v1.";
@@ -17,14 +17,14 @@ public final class AdvisoryJson {
     private AdvisoryJson() {}
 
     /**
-     * What every event begins with.
+     * The fields that all events share.
      *
-     * @param id 22 characters, drawn anew for each
-     * @param domain empty where there is none
+     * @param id 22 random characters, new for each event
+     * @param domain empty for none
      */
     public record Event(String id, long timeNanos, String domain) {}
 
-    /** A client as events name it; what is empty or 0 is left out. */
+    /** A client as events describe it. Empty and zero fields are omitted. */
     public record ClientView(
             long startNanos,
             String host,
@@ -37,7 +37,7 @@ public final class AdvisoryJson {
             String server,
             String cluster) {}
 
-    /** What was done to a stream or consumer. */
+    /** The action performed on a stream or consumer. */
     public enum Action {
         CREATE("create"),
         UPDATE("modify"),
@@ -50,14 +50,14 @@ public final class AdvisoryJson {
         }
     }
 
-    /** Which delivery an event is about. */
+    /** The delivery that an event is about. */
     public record DeliveryView(
             String stream, String consumer, long consumerSequence, long streamSequence, long deliveries) {}
 
     /**
-     * A request to the API and its answer, as on {@code $JS.EVENT.ADVISORY.API}.
+     * An API request and its response, as published on {@code $JS.EVENT.ADVISORY.API}.
      *
-     * @param request the body, empty where there was none
+     * @param request the request body, possibly empty
      */
     public static Bytes apiAudit(
             Event event, String server, ClientView client, String subject, String request, String response) {
@@ -85,7 +85,7 @@ public final class AdvisoryJson {
                 json -> json.text("stream", stream).text("consumer", consumer).text("action", action.text));
     }
 
-    /** The last allowed delivery wasn't acked; its consumer sequence isn't shown. */
+    /** The last allowed delivery wasn't acked. The event omits the consumer sequence. */
     public static Bytes maxDeliver(Event event, DeliveryView delivery) {
         return write(
                 ADVISORY + "max_deliver",
@@ -103,7 +103,7 @@ public final class AdvisoryJson {
                 json -> writeDelivery(json, delivery).number("deliveries", delivery.deliveries()));
     }
 
-    /** The reason is empty where none was given. */
+    /** {@code reason} is empty if none was given. */
     public static Bytes terminated(Event event, DeliveryView delivery, String reason) {
         return write(
                 ADVISORY + "terminated",
@@ -113,7 +113,7 @@ public final class AdvisoryJson {
                         .textIfAny("reason", reason));
     }
 
-    /** A client has the messages of a group to itself from now on. */
+    /** A client was pinned: from now on it alone gets the priority group's messages. */
     public static Bytes pinned(Event event, String account, DeliveryGroup group, String clientId) {
         return write(
                 ADVISORY + "consumer_group_pinned",
@@ -129,7 +129,7 @@ public final class AdvisoryJson {
                 json -> writeGroup(json, account, group).text("reason", reason));
     }
 
-    /** A priority group of a consumer, by names. */
+    /** Identifies a consumer's priority group by name. */
     public record DeliveryGroup(String stream, String consumer, String group) {}
 
     private static Json writeGroup(Json json, String account, DeliveryGroup group) {
@@ -139,7 +139,7 @@ public final class AdvisoryJson {
                 .text("group", group.group());
     }
 
-    /** A consumer was paused or goes on; {@code untilNanos} is 0 where somebody ended its pause. */
+    /** A consumer was paused or resumed. {@code untilNanos} is 0 if a request cancelled the pause. */
     public static Bytes paused(Event event, String stream, String consumer, boolean isPaused, long untilNanos) {
         return write(
                 ADVISORY + "consumer_pause",
@@ -158,7 +158,7 @@ public final class AdvisoryJson {
                         .number("deliveries", delivery.deliveries()));
     }
 
-    /** An atomic batch was given up. */
+    /** An atomic batch was abandoned. */
     public static Bytes batchAbandoned(Event event, String stream, String batch, String reason) {
         return write(
                 ADVISORY + "stream_batch_abandoned",
@@ -166,7 +166,7 @@ public final class AdvisoryJson {
                 json -> json.text("stream", stream).text("batch", batch).text("reason", reason));
     }
 
-    /** A backup begins. */
+    /** A backup has started. */
     public static Bytes snapshotCreated(Event event, String stream, StreamState state, ClientView client) {
         return write(ADVISORY + "snapshot_create", event, json -> {
             json.text("stream", stream);
@@ -175,7 +175,7 @@ public final class AdvisoryJson {
         });
     }
 
-    /** A backup has ended; {@code error} is empty where it is whole. */
+    /** A backup has finished. {@code error} is empty if it succeeded. */
     public static Bytes snapshotCompleted(
             Event event, String stream, long startNanos, long endNanos, ClientView client, String error) {
         return write(
@@ -188,7 +188,7 @@ public final class AdvisoryJson {
                         .textIfAny("error", error));
     }
 
-    /** A backup is about to be restored. */
+    /** A restore has started. */
     public static Bytes restoreCreated(Event event, String stream, ClientView client) {
         return write(
                 ADVISORY + "restore_create",
@@ -196,7 +196,7 @@ public final class AdvisoryJson {
                 json -> json.text("stream", stream).object("client", fields -> writeClient(fields, client)));
     }
 
-    /** A backup of that many bytes was restored. */
+    /** A backup of the given size was restored. */
     public static Bytes restoreCompleted(
             Event event, String stream, long startNanos, long endNanos, long bytes, ClientView client) {
         return write(
@@ -218,25 +218,25 @@ public final class AdvisoryJson {
     }
 
     /**
-     * Which stream or consumer an event of its group is about.
+     * The stream or consumer that a leadership advisory is about.
      *
-     * @param account only the system account is told; empty in the account's own copy
-     * @param consumer empty for the stream
-     * @param members all that carry it, the leader among them
+     * @param account set only in the system account's copy; empty in the account's own
+     * @param consumer empty for the stream itself
+     * @param members all replicas, including the leader
      */
-    public record Carried(String account, String stream, String consumer, List<Member> members) {}
+    public record ReplicatedAsset(String account, String stream, String consumer, List<Member> members) {}
 
-    /** Another replica leads from now on. */
-    public static Bytes leaderElected(Event event, Carried carried, String leader) {
+    /** A replica was elected leader. */
+    public static Bytes leaderElected(Event event, ReplicatedAsset carried, String leader) {
         return writeCarried("leader_elected", event, carried, json -> json.text("leader", leader));
     }
 
-    /** Too few of those that carry it can be reached. */
-    public static Bytes quorumLost(Event event, Carried carried) {
+    /** Too few replicas are reachable for a quorum. */
+    public static Bytes quorumLost(Event event, ReplicatedAsset carried) {
         return writeCarried("quorum_lost", event, carried, json -> {});
     }
 
-    private static Bytes writeCarried(String what, Event event, Carried carried, Consumer<Json> leader) {
+    private static Bytes writeCarried(String what, Event event, ReplicatedAsset carried, Consumer<Json> leader) {
         String kind = carried.consumer().isEmpty() ? "stream_" : "consumer_";
         return write(ADVISORY + kind + what, event, json -> {
             json.textIfAny("account", carried.account())
@@ -247,7 +247,7 @@ public final class AdvisoryJson {
         });
     }
 
-    /** Another node leads the cluster's meta group; it is named as a peer is. */
+    /** A node was elected meta leader. The event identifies it by its peer id. */
     public static Bytes domainLeaderElected(Event event, String leader, List<Member> members, String cluster) {
         return write(ADVISORY + "domain_leader_elected", event, json -> {
             json.text("leader", ShortHash.of(leader));
@@ -261,7 +261,7 @@ public final class AdvisoryJson {
         return writeServer("server_out_of_space", event, server, id, cluster);
     }
 
-    /** A node was taken out of its cluster; its id is the one that it had as a peer. */
+    /** A node was removed from its cluster. The event's server id is its peer id. */
     public static Bytes serverRemoved(Event event, String server, String cluster) {
         return writeServer("server_removed", event, server, ShortHash.of(server), cluster);
     }
@@ -273,7 +273,7 @@ public final class AdvisoryJson {
                 json -> json.text("server", server).text("server_id", id).text("cluster", cluster));
     }
 
-    /** A node has turned requests away, because too many were unanswered. */
+    /** A node has rejected API requests because too many were in flight. */
     public static Bytes apiLimitReached(Event event, String server, long dropped) {
         return write(
                 ADVISORY + "api_limit_reached",

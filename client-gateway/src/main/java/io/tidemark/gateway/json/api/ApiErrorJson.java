@@ -5,18 +5,18 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.Rejected;
 import java.util.function.Consumer;
 
-/** The envelope of the API's responses: their type, and the error or the fields. */
+/** The envelope of API responses: the type, followed by the error or the result fields. */
 public final class ApiErrorJson {
     private static final String PREFIX = "io.nats.jetstream.api.v1.";
 
     private ApiErrorJson() {}
 
-    /** A response that says no. The type is its last part, such as {@code stream_info_response}. */
+    /** An error response. {@code type} is the last part of the response type, such as {@code stream_info_response}. */
     public static Bytes response(String type, Rejected reason) {
         return response(type, reason, json -> {});
     }
 
-    /** A response that says no, with the fields that nats-server writes behind the error. */
+    /** An error response with the fields that nats-server writes after the error. */
     public static Bytes response(String type, Rejected reason, Consumer<Json> fields) {
         return Json.object(json -> {
             json.text("type", PREFIX + type);
@@ -25,7 +25,7 @@ public final class ApiErrorJson {
         });
     }
 
-    /** A response with these fields. */
+    /** A successful response with these fields. */
     public static Bytes success(String type, Consumer<Json> fields) {
         return Json.object(json -> {
             json.text("type", PREFIX + type);

@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Requests for backups and restores, and what stands as JSON in a backup. */
+/** The JSON of snapshot and restore requests, and of the entries inside a backup. */
 public final class BackupJson {
     private static final int CHUNK = 128 << 10;
     private static final int MIN_CHUNK = 1 << 10;
@@ -57,29 +57,29 @@ public final class BackupJson {
     private BackupJson() {}
 
     /**
-     * What a client wants a backup to be like.
+     * A client's options for a backup.
      *
-     * @param chunkSize bytes of a message
-     * @param windowSize bytes that may be on their way
+     * @param chunkSize bytes per chunk message
+     * @param windowSize the maximum number of unacked bytes
      */
     public record SnapshotRequest(String deliverSubject, boolean noConsumers, int chunkSize, int windowSize) {}
 
     /**
-     * A stream that is to be restored.
+     * A request to restore a stream.
      *
-     * @param config as asked for
-     * @param hidden the same, but with one subject that nobody publishes to, not sealed, and doing nothing by
-     *     itself: for as long as it is filled
-     * @param lastSequence 0 where the request doesn't say
+     * @param config as requested
+     * @param hidden the config used while the stream is being filled: it has a single placeholder subject, isn't
+     *     sealed, and doesn't expire, republish or source messages
+     * @param lastSequence 0 if the request doesn't specify it
      */
     public record RestoreRequest(
             StreamConfigRequest config, StreamConfigRequest hidden, long firstSequence, long lastSequence) {}
 
     /**
-     * A consumer of a backup.
+     * A consumer read from a backup.
      *
-     * @param floorStream the stream's sequence up to which everything was acknowledged
-     * @param floorConsumer the consumer's own one
+     * @param floorStream the ack floor's stream sequence
+     * @param floorConsumer the ack floor's consumer sequence
      */
     public record RestoredConsumer(ConsumerConfigRequest config, long floorStream, long floorConsumer) {}
 
@@ -101,18 +101,21 @@ public final class BackupJson {
                         new RestoredConsumer(draft.config.request(false), draft.floorStream, draft.floorConsumer)));
     }
 
-    /** The last sequence in the state that a backup begins with. */
+    /** Reads the last sequence from a backup's first entry, the stream state. */
     public static Checked<Long> readLastSequence(Bytes state) {
         return STATE.read(
                 JsonBody.strict(state), new RestoreDraft(), draft -> new Checked.Accepted<>(draft.lastSequence));
     }
 
-    /** The state that a backup begins with. */
+    /** Writes the stream state, which is a backup's first entry. */
     public static Bytes state(StreamState state, int consumers) {
         return Json.object(json -> StreamInfoJson.writeStateFields(json, state, Map.of(), List.of(), consumers));
     }
 
-    /** A consumer's entry. What it has delivered and nobody has acknowledged will be delivered again. */
+    /**
+     * Writes a consumer's entry. Only the ack floor is kept, so messages delivered after it are redelivered after a
+     * restore.
+     */
     public static Bytes consumer(ConsumerStatus status, long lastSequence) {
         long floor = floorWithin(lastSequence, status.config(), status.floorStreamSequence());
         return Json.object(json -> {
@@ -125,8 +128,8 @@ public final class BackupJson {
     }
 
     /**
-     * A consumer's floor in a backup that ends at {@code lastSequence}. The consumer may have got further while the backup was
-     * made; the restored stream gives those sequences to other messages.
+     * Caps a consumer's ack floor for a backup that ends at {@code lastSequence}. The consumer may have advanced while
+     * the backup was made, and the restored stream assigns those sequences to other messages.
      */
     public static long floorWithin(long lastSequence, ConsumerConfig config, long floor) {
         return Math.min(floor, Math.max(lastSequence, config.start().sequence() - 1));
@@ -139,7 +142,7 @@ public final class BackupJson {
                         .number("stream_seq", floor));
     }
 
-    /** Sealing makes a stream discard new messages, which nobody may ask for beside counters or schedules. */
+    /** Sealing sets the discard policy to "new", which a request may not combine with counters or schedules. */
     private static Object beforeSealing(Object config) {
         boolean isForced =
                 isSet(config, "sealed") && (isSet(config, "allow_msg_counter") || isSet(config, "allow_msg_schedules"));
@@ -159,7 +162,7 @@ public final class BackupJson {
         return rest;
     }
 
-    /** What was read so far of a request for a backup. */
+    /** The fields of a snapshot request parsed so far. */
     private static final class Draft {
         private String deliverSubject = "";
         private boolean noConsumers;
@@ -175,7 +178,7 @@ public final class BackupJson {
         }
     }
 
-    /** What was read so far of a request for a restore. */
+    /** The fields of a restore request parsed so far. */
     private static final class RestoreDraft {
         private Object config = JsonTree.NULL;
         private long firstSequence;
@@ -198,10 +201,11 @@ public final class BackupJson {
             Map<Object, Object> hidden = new LinkedHashMap<>(config);
             hidden.put("subjects", List.of(subject));
             hidden.remove("sealed");
-            // What goes by age may leave a marker, which would take the sequence of a message that is still to come.
+            // An expired message may leave a delete marker, which would take the sequence of a message not yet
+            // restored.
             hidden.remove("max_age");
             hidden.remove("republish");
-            // Whatever comes from other streams has to wait, too.
+            // Mirroring and sourcing must also wait until the stream is filled.
             hidden.remove("mirror");
             hidden.remove("mirror_direct");
             hidden.remove("sources");
@@ -209,7 +213,7 @@ public final class BackupJson {
         }
     }
 
-    /** What was read so far of a consumer. */
+    /** The fields of a consumer parsed so far. */
     private static final class ConsumerDraft {
         private final ConsumerConfigJson.Draft config = new ConsumerConfigJson.Draft();
         private long floorStream;

@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that carry a stream or consumer: {@code cluster} in responses, {@code replicas} in advisories. */
+/** Writes the replicas of a stream or consumer: {@code cluster} in responses, {@code replicas} in advisories. */
 public final class ClusterInfoJson {
 
     private ClusterInfoJson() {}
 
     /**
-     * Which nodes carry a stream or a consumer.
+     * The Raft group and replicas of a stream or consumer.
      *
-     * @param cluster the cluster's name, empty on a single server
+     * @param cluster the cluster's name, empty on a standalone server
      * @param raftGroup the group's name, for display
-     * @param account the owner's
-     * @param replicas as the meta group wants them; null where they aren't known
+     * @param account the account shown as {@code traffic_account}
+     * @param replicas the desired replicas according to the meta group; null if unknown
      */
     public record ClusterView(
             String cluster,
@@ -32,7 +32,7 @@ public final class ClusterInfoJson {
             GroupStatus group,
             @Nullable Replicas replicas) {}
 
-    /** {@code cluster}. */
+    /** Writes the {@code cluster} object. */
     public static void write(Json json, ClusterView view) {
         PeerId leader = view.group().leadership().leader();
         Replicas wanted = view.replicas();
@@ -62,7 +62,7 @@ public final class ClusterInfoJson {
         });
     }
 
-    /** Where a move leads, where it came from, and what it is at. */
+    /** Writes a move's destination, origin and progress. */
     private static void writeDesired(Json json, String cluster, Replicas replicas) {
         Move move = replicas.move();
         json.timeIfAny("created", move == null ? 0 : move.begunAtNanos())
@@ -87,15 +87,15 @@ public final class ClusterInfoJson {
         if (replicas.isDiverted()) {
             return "waiting for peer set to settle";
         }
-        boolean isAdding = replicas.recovery().containsValue(Replicas.Recovery.JOINING);
-        Replicas.Recovery awaited = isAdding ? Replicas.Recovery.JOINING : Replicas.Recovery.RETIRING;
+        boolean isAdding = replicas.recovery().containsValue(Replicas.Phase.JOINING);
+        Replicas.Phase awaited = isAdding ? Replicas.Phase.JOINING : Replicas.Phase.RETIRING;
         return replicas.holders().stream()
                 .filter(peer -> replicas.recovery().get(peer) == awaited)
                 .map(PeerId::node)
                 .collect(Collectors.joining(", ", isAdding ? "adding peer " : "removing peer ", ""));
     }
 
-    /** {@code replicas}: these members. */
+    /** Writes these members as {@code replicas}. */
     public static void writePeers(Json json, Collection<Member> members) {
         json.objects(
                 "replicas",

@@ -8,7 +8,7 @@ import io.tidemark.meta.image.Successor;
 import io.tidemark.stream.model.Checked;
 import java.util.List;
 
-/** The bodies of requests that name nodes: to step down, and to leave a stream or the cluster. */
+/** Parses the bodies of cluster requests: leader step-down, stream move, and removal of a peer or server. */
 public final class ClusterRequestJson {
     private static final FieldTable<Draft, Void> PLACEMENT = FieldTable.<Draft, Void>strict("Placement")
             .input("cluster", (draft, value, place) -> draft.cluster = GoValue.text(value, place))
@@ -30,10 +30,10 @@ public final class ClusterRequestJson {
     private ClusterRequestJson() {}
 
     /**
-     * A request to move a stream; what it doesn't name is empty.
+     * A request to move a stream. Omitted fields are empty.
      *
-     * @param server name of the node that the stream is to leave, in that cluster and domain
-     * @param tags of the node that is to take its place
+     * @param server the name of the node that the stream should leave, in the given cluster and domain
+     * @param tags the tags that the replacement node must have
      */
     public record MoveRequest(String server, String cluster, String domain, List<String> tags) {}
 
@@ -42,22 +42,22 @@ public final class ClusterRequestJson {
     }
 
     /**
-     * What is asked for.
+     * A step-down or removal request.
      *
-     * @param peer name of the node that is to leave; empty where none is named
-     * @param peerId its id as the monitoring pages show it; empty where none is named
-     * @param cluster that the next leader is to be in; empty: whichever
+     * @param peer the name of the node to remove; empty if not given
+     * @param peerId that node's peer id, as monitoring shows it; empty if not given
+     * @param cluster the cluster that the next leader should be in; empty for any
      */
     public record ClusterRequest(String peer, String peerId, String cluster, Successor successor) {}
 
-    /** A body that doesn't begin as an object asks for nothing in particular. */
+    /** A body that doesn't begin with an object or array is ignored. */
     public static Checked<ClusterRequest> read(JsonBody body) {
         return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), Draft::request)
                 : new Draft().request();
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String peer = "";
         private String peerId = "";

@@ -160,7 +160,11 @@ public final class ConsumerConfigJson {
             .integer("num_replicas", ALWAYS, (draft, value) -> draft.replicas = value, ConsumerConfig::replicas)
             .flag("mem_storage", IF_ANY, (draft, value) -> draft.memoryStorage = value, ConsumerConfig::memoryStorage)
             .flag("direct", IF_ANY, (draft, value) -> draft.direct = value, ConsumerConfig::direct)
-            .flag("sourcing", IF_ANY, (draft, value) -> draft.unsupportedIf(value, "sourcing"), SourcingConsumer::isOne)
+            .flag(
+                    "sourcing",
+                    IF_ANY,
+                    (draft, value) -> draft.unsupportedIf(value, "sourcing"),
+                    SourcingConsumer::isSourcing)
             .input("metadata", (draft, value, place) -> draft.metadata = GoValue.textMap(value, place))
             .field(
                     "pause_until",
@@ -187,7 +191,7 @@ public final class ConsumerConfigJson {
         write(json, config, ApiLevel.shown(config.metadata()));
     }
 
-    /** The config as lists show it: the server's version and level stay out. */
+    /** The config as lists show it, without the server's version and API level. */
     public static void writeListed(Json json, ConsumerConfig config) {
         write(json, config, config.metadata());
     }
@@ -215,7 +219,7 @@ public final class ConsumerConfigJson {
         }
     }
 
-    /** 0 for Go's zero time. */
+    /** Returns 0 for Go's zero time. */
     static long timeOrNone(Object value) {
         long nanos = GoValue.time(value);
         return nanos == Long.MIN_VALUE ? 0 : nanos;
@@ -228,7 +232,7 @@ public final class ConsumerConfigJson {
         }
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String durableName = "";
         private String name = "";

@@ -29,14 +29,14 @@ public final class ConsumerCreateRequestJson {
     /** A request as sent. */
     public record ConsumerCreateRequest(String stream, ConsumerConfigRequest config, Action action) {}
 
-    /** The request as sent, or what is wrong with it. An empty body is one that says nothing. */
+    /** Returns the request as sent, or its error. An empty body is a request with no fields set. */
     public static Checked<ConsumerCreateRequest> read(JsonBody body) {
         return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Accepted<>(new Draft().request())
                 : FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()));
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String stream = "";
         private final ConsumerConfigJson.Draft config = new ConsumerConfigJson.Draft();

@@ -6,14 +6,14 @@ import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer as responses show it. */
+/** Writes the consumer info of API responses. */
 public final class ConsumerInfoJson {
     private ConsumerInfoJson() {}
 
     /**
      * Writes the consumer's fields into the response.
      *
-     * @param cluster null where the response shows none
+     * @param cluster null to omit the cluster info
      * @param nowNanos since the epoch
      */
     public static void write(
@@ -23,7 +23,7 @@ public final class ConsumerInfoJson {
         writeRest(json, status, cluster, nowNanos);
     }
 
-    /** A consumer's info as an item of a list: its config is shown without the server's version and level. */
+    /** Writes a consumer's info as a list item, whose config omits the server's version and API level. */
     public static void writeListed(
             Json json, String stream, ConsumerStatus status, @Nullable ClusterView cluster, long nowNanos) {
         writeName(json, stream, status);
@@ -69,7 +69,7 @@ public final class ConsumerInfoJson {
         writeGroups(json, status);
     }
 
-    /** nats-server shows the first group alone. */
+    /** nats-server shows only the first group. */
     private static void writeGroups(Json json, ConsumerStatus status) {
         ConsumerConfig.Priority priority = status.config().priority();
         if (priority.policy() != ConsumerConfig.PriorityPolicy.NONE) {

@@ -6,7 +6,7 @@ import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.stream.model.Checked;
 
-/** The request that pauses a consumer or lets it go on, and its answer. */
+/** The request that pauses or resumes a consumer, and its response. */
 public final class ConsumerPauseJson {
     private static final String NO_TIME = "0001-01-01T00:00:00Z";
 
@@ -15,14 +15,14 @@ public final class ConsumerPauseJson {
 
     private ConsumerPauseJson() {}
 
-    /** Until when the consumer is to be paused, since the epoch; 0: not at all. */
+    /** Returns the end of the pause in nanoseconds since the epoch; 0 to resume. */
     public static Checked<Long> read(JsonBody body) {
         return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.untilNanos))
                 : new Checked.Accepted<>(0L);
     }
 
-    /** Writes the answer's fields. */
+    /** Writes the response's fields. */
     public static void write(Json json, long untilNanos, long nowNanos) {
         writeUntil(json.flag("paused", untilNanos > nowNanos), untilNanos);
         if (untilNanos > nowNanos) {
@@ -34,7 +34,7 @@ public final class ConsumerPauseJson {
         writeTime(json, "pause_until", untilNanos);
     }
 
-    /** Go's zero time for 0. */
+    /** Writes Go's zero time for 0. */
     static void writeTime(Json json, String name, long nanos) {
         if (nanos == 0) {
             json.text(name, NO_TIME);
@@ -43,7 +43,7 @@ public final class ConsumerPauseJson {
         }
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private long untilNanos;
     }

@@ -6,19 +6,19 @@ import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 
-/** The request that ends the pin of a consumer's client. */
+/** The body of a request to unpin a consumer's pinned client. */
 public final class ConsumerUnpinRequestJson {
     private static final FieldTable<Draft, Void> FIELDS = FieldTable.<Draft, Void>lenient("JSApiConsumerUnpinRequest")
             .input("group", (draft, value, place) -> draft.group = GoValue.text(value, place));
 
     private ConsumerUnpinRequestJson() {}
 
-    /** The group's name. */
+    /** Returns the name of the priority group. */
     public static Checked<String> read(JsonBody body) {
         return FIELDS.read(body, new Draft(), Draft::named);
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String group = "";
 

@@ -16,9 +16,9 @@ public final class MessageDeleteRequestJson {
     private MessageDeleteRequestJson() {}
 
     /**
-     * Which message goes.
+     * The message to delete.
      *
-     * @param erase whether its bytes must go too
+     * @param erase whether its bytes must also be overwritten
      */
     public record MessageDeleteRequest(long sequence, boolean erase) {}
 
@@ -32,7 +32,7 @@ public final class MessageDeleteRequestJson {
                         draft -> new Checked.Accepted<>(new MessageDeleteRequest(draft.sequence, !draft.noErase)));
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private long sequence;
         private boolean noErase;

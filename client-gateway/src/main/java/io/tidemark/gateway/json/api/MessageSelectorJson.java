@@ -30,7 +30,10 @@ public final class MessageSelectorJson {
 
     private MessageSelectorJson() {}
 
-    /** Which messages, and whether their headers are wanted. {@code batched} ones end with a status of their own. */
+    /**
+     * The messages to read, and whether to omit their headers. A {@code batched} response ends with an end-of-batch
+     * status.
+     */
     public record MessageQuery(MessageSelector selector, boolean withoutHeaders, boolean batched) {}
 
     /** Why a direct get is answered with a status line instead of messages. */
@@ -40,14 +43,14 @@ public final class MessageSelectorJson {
         BAD
     }
 
-    /** What a direct get asks for. */
+    /** A parsed direct get: a query, or the reason why the request is invalid. */
     public sealed interface DirectRequest {
         record Query(MessageQuery query) implements DirectRequest {}
 
         record Problem(DirectProblem problem) implements DirectRequest {}
     }
 
-    /** For {@code STREAM.MSG.GET}: one message, strictly read. */
+    /** For {@code STREAM.MSG.GET}, which selects a single message and is parsed strictly. */
     public static Checked<MessageQuery> read(JsonBody body) {
         return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())
@@ -107,7 +110,7 @@ public final class MessageSelectorJson {
         return new DirectRequest.Problem(problem);
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private long sequence;
         private String lastBySubject = "";

@@ -17,24 +17,24 @@ public final class PagedRequestJson {
     private PagedRequestJson() {}
 
     /**
-     * Which page is wanted.
+     * The requested page.
      *
      * @param offset never negative
-     * @param subject empty where none was given
+     * @param subject empty if none was given
      */
     public record PagedRequest(int offset, String subject) {}
 
-    /** For streams' names. A body that doesn't begin as an object or array is ignored. */
+    /** For {@code STREAM.NAMES}. A body that doesn't begin with an object or array is ignored. */
     public static Checked<PagedRequest> readStreamNames(JsonBody body) {
         return read(STREAM_NAMES, body);
     }
 
-    /** For streams. A body that doesn't begin as an object or array is ignored. */
+    /** For {@code STREAM.LIST}. A body that doesn't begin with an object or array is ignored. */
     public static Checked<PagedRequest> readStreams(JsonBody body) {
         return read(STREAMS, body);
     }
 
-    /** For consumers: no subject. */
+    /** For consumer names and lists, which have no subject filter. */
     public static Checked<PagedRequest> readConsumers(JsonBody body) {
         return read(CONSUMERS, body);
     }
@@ -53,7 +53,7 @@ public final class PagedRequestJson {
                 : new Checked.Accepted<>(new PagedRequest(0, ""));
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private int offset;
         private String subject = "";

@@ -11,9 +11,9 @@ import io.tidemark.stream.command.StreamRequest.PullSpec;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
 
-/** The body of a pull request, and of the one that rides on an ack: nothing, a number, or JSON. */
+/** The body of a pull request, including one attached to an ack. It is empty, a batch size, or JSON. */
 public final class PullRequestJson {
-    private static final PullSpec ONE = new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.PLAIN, "");
+    private static final PullSpec ONE = new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.PLAIN, "");
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]{1,18}");
     private static final int MAX_PRIORITY = 9;
 
@@ -33,7 +33,7 @@ public final class PullRequestJson {
 
     private PullRequestJson() {}
 
-    /** What is asked for; what is wrong with it stands in {@code malformed}. */
+    /** Parses the request. An error is reported in the result's {@code malformed} field. */
     public static PullSpec read(Bytes body) {
         String text = EmptyBody.text(body);
         if (text.startsWith("{")) {
@@ -46,7 +46,7 @@ public final class PullRequestJson {
                 .min(BigInteger.valueOf(Integer.MAX_VALUE))
                 .max(BigInteger.ONE)
                 .intValue();
-        return new PullSpec(batch, 0, false, 0, 0, StreamRequest.Claim.PLAIN, "");
+        return new PullSpec(batch, 0, false, 0, 0, StreamRequest.PriorityFields.PLAIN, "");
     }
 
     private static PullSpec readJson(Bytes body) {
@@ -54,12 +54,12 @@ public final class PullRequestJson {
         try {
             FIELDS.readAt(JsonTree.parse(body), draft, GoValue.Place.BODY);
         } catch (JsonProblem problem) {
-            return new PullSpec(1, 0, false, 0, 0, StreamRequest.Claim.NONE, problem.textWithoutOffset());
+            return new PullSpec(1, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, problem.textWithoutOffset());
         }
         return draft.spec();
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private int batch;
         private long expiresNanos;
@@ -79,7 +79,7 @@ public final class PullRequestJson {
                     noWait,
                     Math.max(maxBytes, 0),
                     Math.max(heartbeatNanos, 0),
-                    new StreamRequest.Claim(group, priority, minPending, minAckPending, pinId, false),
+                    new StreamRequest.PriorityFields(group, priority, minPending, minAckPending, pinId, false),
                     malformed());
         }
 

@@ -20,22 +20,22 @@ public final class PurgeRequestJson {
     private PurgeRequestJson() {}
 
     /**
-     * What goes.
+     * The messages to purge.
      *
-     * @param filter empty: every subject
-     * @param belowSequence 0: no bound
-     * @param keep this many of the newest stay; 0: none
+     * @param filter empty for all subjects
+     * @param belowSequence 0 for no bound
+     * @param keep the number of newest messages to keep; 0 for none
      */
     public record PurgeRequest(String filter, long belowSequence, long keep) {}
 
-    /** A body that doesn't begin as an object or array is ignored. */
+    /** A body that doesn't begin with an object or array is ignored. */
     public static Checked<PurgeRequest> read(JsonBody body) {
         return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), Draft::request)
                 : new Checked.Accepted<>(new PurgeRequest("", 0, 0));
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String filter = "";
         private long sequence;
@@ -44,7 +44,7 @@ public final class PurgeRequestJson {
         private Checked<PurgeRequest> request() {
             Optional<Rejected> tooLarge = RequestLimits.checkSequence("seq", sequence);
             if (tooLarge.isPresent() && (filter.isEmpty() || filter.equals(">"))) {
-                return new Checked.Refused<>(tooLarge.get()); // The stream would go on there.
+                return new Checked.Refused<>(tooLarge.get()); // The stream would continue at that sequence.
             }
             return sequence != 0 && keep != 0
                     ? new Checked.Refused<>(JetStreamApiError.BAD_REQUEST.rejected())

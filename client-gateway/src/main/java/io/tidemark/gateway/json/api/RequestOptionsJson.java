@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class RequestOptionsJson {
     private RequestOptionsJson() {}
 
-    /** The fields as texts, none for an empty body; empty where the body isn't an object. */
+    /** Returns the fields as strings (none for an empty body), or empty if the body isn't an object. */
     public static Optional<Map<String, String>> read(Bytes body) {
         if (body.isEmpty()) {
             return Optional.of(Map.of());

@@ -218,14 +218,14 @@ public final class StreamConfigJson {
 
     private StreamConfigJson() {}
 
-    /** The request as sent, or what is wrong with it. An empty body is one that says nothing. */
+    /** Returns the request as sent, or its error. An empty body is a request with no fields set. */
     public static Checked<StreamConfigRequest> read(JsonBody body) {
         return EmptyBody.isEmpty(body.bytes())
                 ? new Checked.Accepted<>(StreamConfigRequest.of(StreamConfigRequest.EMPTY))
                 : FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()));
     }
 
-    /** A config that is part of a request. Throws {@code JsonProblem}. */
+    /** Reads a config that is nested in a request. Throws {@code JsonProblem}. */
     static StreamConfigRequest readAt(Object tree, Place place) {
         Draft draft = new Draft();
         FIELDS.readAt(tree, draft, place);
@@ -237,7 +237,7 @@ public final class StreamConfigJson {
         write(json, config, ApiLevel.shown(config.metadata()));
     }
 
-    /** The config as lists show it: the server's version and level stay out. */
+    /** The config as lists show it, without the server's version and API level. */
     public static void writeListed(Json json, StreamConfig config) {
         write(json, config, config.metadata());
     }
@@ -315,7 +315,7 @@ public final class StreamConfigJson {
         }
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String name = "";
         private String description = "";

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A stream as responses show it. */
+/** Writes the stream info of API responses. */
 public final class StreamInfoJson {
     private StreamInfoJson() {}
 
     /**
      * Writes the stream's fields into the response.
      *
-     * @param cluster null where the response shows none
+     * @param cluster null to omit the cluster info
      * @param nowNanos since the epoch
      */
     public static void write(Json json, StreamStatus status, @Nullable ClusterView cluster, long nowNanos) {
@@ -26,7 +26,7 @@ public final class StreamInfoJson {
         writeRest(json, status, cluster, nowNanos);
     }
 
-    /** A stream's info as an item of a list: its config is shown without the server's version and level. */
+    /** Writes a stream's info as a list item, whose config omits the server's version and API level. */
     public static void writeListed(Json json, StreamStatus status, @Nullable ClusterView cluster, long nowNanos) {
         StreamConfigJson.writeListed(json, status.config());
         writeRest(json, status, cluster, nowNanos);
@@ -73,7 +73,7 @@ public final class StreamInfoJson {
         }
     }
 
-    /** {@code state}; subjects and deleted sequences where there are any. */
+    /** Writes the {@code state} object. Subjects and deleted sequences are omitted if empty. */
     public static void writeState(
             Json json, StreamState state, Map<String, Long> subjects, List<Long> deleted, int consumers) {
         json.object("state", fields -> writeStateFields(fields, state, subjects, deleted, consumers));

@@ -18,21 +18,21 @@ public final class StreamInfoRequestJson {
     private StreamInfoRequestJson() {}
 
     /**
-     * What to show beside the state.
+     * The details requested in addition to the state.
      *
-     * @param offset into the subjects; never negative
-     * @param subjectsFilter empty: no subjects wanted
+     * @param offset into the list of subjects; never negative
+     * @param subjectsFilter empty to list no subjects
      */
     public record StreamInfoRequest(int offset, boolean deletedDetails, String subjectsFilter) {}
 
-    /** A body that doesn't begin as an object or array is ignored. */
+    /** A body that doesn't begin with an object or array is ignored. */
     public static Checked<StreamInfoRequest> read(JsonBody body) {
         return EmptyBody.looksLikeJson(body.bytes())
                 ? FIELDS.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.request()))
                 : new Checked.Accepted<>(new StreamInfoRequest(0, false, ""));
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private int offset;
         private boolean deletedDetails;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The streams that another one copies, in configs. */
+/** The JSON of a mirror or source in a stream's config. */
 final class StreamSourceJson {
     private static final FieldTable<TransformDraft, Void> TRANSFORM = FieldTable.<TransformDraft, Void>strict(
                     "SubjectTransformConfig")
@@ -114,7 +114,7 @@ final class StreamSourceJson {
         }
     }
 
-    /** What was read so far. */
+    /** The fields parsed so far. */
     private static final class Draft {
         private String name = "";
         private long startSequence;
@@ -125,19 +125,19 @@ final class StreamSourceJson {
         private @Nullable SourceConsumer consumer;
     }
 
-    /** What was read so far of the way to another account. */
+    /** The fields of {@code external}, which leads to another account, parsed so far. */
     private static final class ExternalDraft {
         private String api = "";
         private String deliver = "";
     }
 
-    /** What was read so far of the consumer that messages come through. */
+    /** The fields of the source's consumer parsed so far. */
     private static final class ConsumerDraft {
         private String name = "";
         private String deliverSubject = "";
     }
 
-    /** What was read so far of a transform. */
+    /** The fields of a subject transform parsed so far. */
     private static final class TransformDraft {
         private String source = "";
         private String destination = "";

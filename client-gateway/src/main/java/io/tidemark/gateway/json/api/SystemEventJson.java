@@ -6,13 +6,13 @@ import io.tidemark.gateway.json.api.AdvisoryJson.Event;
 import io.tidemark.storage.Bytes;
 import java.util.function.Consumer;
 
-/** What a server tells the system account of its clients. */
+/** Writes the client connection events that a server publishes in the system account. */
 public final class SystemEventJson {
     private static final String TYPE = "io.nats.server.advisory.v1.";
 
     private SystemEventJson() {}
 
-    /** How a connection ended: what went through it, and why. */
+    /** The traffic statistics of a closed connection, and the reason why it was closed. */
     public record Ended(
             long stoppedAtNanos,
             long rttNanos,
@@ -28,7 +28,7 @@ public final class SystemEventJson {
                 .object("client", fields -> writeClient(fields, client, clientType, 0, 0)));
     }
 
-    /** A client's connection has ended, or the client couldn't log in. */
+    /** A client has disconnected or failed to authenticate. */
     public static Bytes disconnected(
             Event event, Consumer<Json> server, ClientView client, String clientType, Ended ended) {
         return Json.object(json -> begin(json, "client_disconnect", event, server)
@@ -36,7 +36,7 @@ public final class SystemEventJson {
                         "client",
                         fields -> writeClient(fields, client, clientType, ended.rttNanos(), ended.stoppedAtNanos()))
 
-                // Both as the client sees them.
+                // "sent" and "received" are from the client's point of view.
                 .object("sent", sent -> sent.number("msgs", ended.messagesIn()).number("bytes", ended.bytesIn()))
                 .object(
                         "received",
@@ -44,7 +44,7 @@ public final class SystemEventJson {
                 .text("reason", ended.reason()));
     }
 
-    /** How many connections an account has; {@code counts} writes its fields. */
+    /** An account's connection counts; {@code counts} writes the fields. */
     public static Bytes accountConnections(Event event, Consumer<Json> server, Consumer<Json> counts) {
         return Json.object(json -> counts.accept(begin(json, "account_connections", event, server)));
     }

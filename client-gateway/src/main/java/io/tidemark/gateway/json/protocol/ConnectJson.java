@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** CONNECT's argument. Keys match in any case, unknown ones are skipped. */
+/** Parses the JSON argument of CONNECT. Keys are case-insensitive; unknown keys are ignored. */
 public final class ConnectJson {
     private static final Set<String> FLAGS =
             Set.of("verbose", "pedantic", "echo", "headers", "no_responders", "tls_required", "new_account");
@@ -24,14 +24,14 @@ public final class ConnectJson {
 
     private ConnectJson() {}
 
-    /** What it says, over what was said before; empty where it isn't such an object. */
+    /** Returns {@code before} updated with the given fields, or empty if the JSON isn't a valid CONNECT object. */
     public static Optional<ConnectOptions> read(Bytes json, ConnectOptions before) {
         try (JsonParser parser = JsonTree.FACTORY.createParser(json.array(), json.offset(), json.size())) {
             Map<String, Object> fields = new HashMap<>();
             boolean fine = readObject(parser, fields) && parser.nextToken() == null;
             return fine ? Optional.of(options(fields, before)) : Optional.empty();
         } catch (IOException notJson) {
-            // A name may hold any bytes: what isn't UTF-8 is replaced.
+            // A name may contain any bytes: replace invalid UTF-8 and try again.
             Bytes cleaned = Bytes.utf8(json.utf8());
             return cleaned.equals(json) ? Optional.empty() : read(cleaned, before);
         }

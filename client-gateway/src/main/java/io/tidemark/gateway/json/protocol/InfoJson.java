@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** INFO's argument. */
+/** Writes the JSON argument of INFO. */
 public final class InfoJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the two servers of a leaf node connection say of themselves. */
+/** The INFO and CONNECT messages of the leaf node handshake. */
 public final class LeafJson {
-    /** Between servers: 3 means that traces of messages go on. */
+    /** The server-to-server protocol version; 3 means that message traces are propagated. */
     private static final int PROTOCOL = 3;
 
     private LeafJson() {}
 
     /**
-     * INFO's argument: the first one, and with the account the one that answers CONNECT.
+     * Writes the argument of INFO: the initial one or, if {@code bound} has an account, the response to CONNECT.
      *
-     * @param urls where this cluster takes such connections
+     * @param urls the addresses at which this cluster accepts leaf node connections
      */
     public static String info(ServerInfo info, List<String> urls, LeafHello.Bound bound) {
         return Json.object(json -> {
@@ -62,10 +62,10 @@ public final class LeafJson {
     }
 
     /**
-     * CONNECT's argument where this node is the leaf.
+     * Writes the argument of CONNECT when this node is the leaf.
      *
-     * @param denied subjects that this node doesn't want
-     * @param login writes who it is
+     * @param denied the subjects that this node doesn't want to receive
+     * @param login writes the credentials
      */
     public static String connect(ServerInfo info, String account, List<String> denied, Consumer<Json> login) {
         return Json.object(json -> {
@@ -84,7 +84,7 @@ public final class LeafJson {
                 .utf8();
     }
 
-    /** What CONNECT or INFO says; empty where that isn't a JSON object. */
+    /** Parses a CONNECT or INFO. Returns empty if it isn't a JSON object. */
     public static Optional<LeafHello> read(Bytes text) {
         return JsonObject.read(text.toArray())
                 .map(json -> new LeafHello(
@@ -105,13 +105,13 @@ public final class LeafJson {
                                 subjects(json.object("export")))));
     }
 
-    /** What of a leaf's CONNECT a client's would say, too. */
+    /** Reduces a leaf's CONNECT to the fields that a client's CONNECT also has. */
     public static Bytes credentials(Bytes connect) {
-        JsonObject said = JsonObject.read(connect.toArray()).orElse(JsonObject.EMPTY);
+        JsonObject received = JsonObject.read(connect.toArray()).orElse(JsonObject.EMPTY);
         return Json.object(json -> {
             json.flag("verbose", false).flag("pedantic", false).flag("headers", true);
             for (String name : List.of("user", "pass", "auth_token", "jwt", "nkey", "sig", "name", "version")) {
-                json.textIfAny(name, said.text(name));
+                json.textIfAny(name, received.text(name));
             }
         });
     }

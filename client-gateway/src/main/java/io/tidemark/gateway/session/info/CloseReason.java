@@ -1,6 +1,6 @@
 package io.tidemark.gateway.session.info;
 
-/** Why a session ended, as monitoring shows it. */
+/** Why a session was closed, with the text that monitoring shows. */
 public enum CloseReason {
     CLIENT_CLOSED("Client Closed"),
     AUTHENTICATION_TIMEOUT("Authentication Timeout"),

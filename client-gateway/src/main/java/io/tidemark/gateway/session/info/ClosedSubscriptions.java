@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a connection subscribed to when it was closed. Of very many only some are kept. */
+/**
+ * The subscriptions of a connection at the time it closed. All are counted, but only the first {@code MAX_KEPT} are
+ * kept.
+ */
 public record ClosedSubscriptions(int count, List<SubscriptionInfo> kept) implements SessionInfo.Subscriptions {
     private static final int MAX_KEPT = 100;
 

@@ -3,11 +3,11 @@ package io.tidemark.gateway.session.info;
 import java.util.List;
 
 /**
- * A leaf node connection, as monitoring shows it.
+ * The monitoring data of a leaf node connection.
  *
- * @param server the other one's name
- * @param isSpoke this node went there: it is the other one's leaf
- * @param subjects what the other side listens to
+ * @param server the remote server's name
+ * @param isSpoke true if this node opened the connection and is the leaf
+ * @param subjects the remote server's interest
  */
 public record LeafInfo(SessionInfo session, String server, boolean isSpoke, List<String> subjects) {
     public LeafInfo {

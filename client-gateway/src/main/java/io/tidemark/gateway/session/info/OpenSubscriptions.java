@@ -5,7 +5,7 @@ import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** An open connection's subscriptions, as they are when they are looked at. Any thread. */
+/** A live view of an open connection's subscriptions. Any thread. */
 public record OpenSubscriptions(Collection<Subscription> all) implements SessionInfo.Subscriptions {
     @Override
     public int count() {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A connection as monitoring shows it. Times are milliseconds since the epoch.
+ * The monitoring data of a connection. Times are milliseconds since the epoch.
  *
- * @param stoppedAtMillis 0 while it is open
- * @param reason why it was closed, empty while it is open
- * @param rttNanos 0 where unknown
- * @param user empty where nobody logged in
+ * @param stoppedAtMillis 0 while the connection is open
+ * @param reason the close reason; empty while the connection is open
+ * @param rttNanos 0 if unknown
+ * @param user empty if no user is logged in
  */
 public record SessionInfo(
         long id,
@@ -32,13 +32,13 @@ public record SessionInfo(
         Transport transport) {
     /** How the client is connected. The TLS version, such as {@code 1.3}, and the cipher suite are empty without TLS. */
     public record Transport(ConnectionType connection, String tlsVersion, String tlsCipher) {
-        /** The kind of client, as pages and events name it. */
+        /** The client type, as named by monitoring endpoints and system events. */
         public String type() {
             return connection == ConnectionType.WEBSOCKET ? "websocket" : "nats";
         }
     }
 
-    /** What it subscribes to; read only where somebody wants to see it. */
+    /** The connection's subscriptions; read only on demand. */
     public interface Subscriptions {
         int count();
 
@@ -49,14 +49,14 @@ public record SessionInfo(
         }
     }
 
-    /** What went through it; {@code in} is from the client. */
+    /** The connection's traffic counters; {@code in} means from the client. */
     public record Traffic(long messagesIn, long bytesIn, long messagesOut, long bytesOut, long stalls) {}
 
     /**
-     * A subscription.
+     * The monitoring data of a subscription.
      *
      * @param queue empty for none
-     * @param max 0 for none
+     * @param max the auto-unsubscribe limit; 0 for none
      */
     public record SubscriptionInfo(String subject, String queue, String sid, long messages, long max) {
         public static SubscriptionInfo of(Subscription subscription) {

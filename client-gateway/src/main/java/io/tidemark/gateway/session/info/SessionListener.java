@@ -1,8 +1,8 @@
 package io.tidemark.gateway.session.info;
 
-/** Wants to know of connections: system events. Called on event loops; must not block. */
+/** Receives connection events, from which system events are made. Called on event loops; must not block. */
 public interface SessionListener {
-    /** Doesn't. */
+    /** Ignores all events. */
     SessionListener NONE = new SessionListener() {
         @Override
         public void connected(SessionInfo session) {}
@@ -14,7 +14,7 @@ public interface SessionListener {
         public void authenticationFailed(SessionInfo session) {}
     };
 
-    /** It said who it is, and that is right. */
+    /** Called when a client has authenticated. */
     void connected(SessionInfo session);
 
     void disconnected(SessionInfo session);

@@ -1,6 +1,6 @@
 package io.tidemark.gateway.session.info;
 
-/** One session's counters. Written by its event loop; other threads may read values that are a little old. */
+/** One session's counters. Written by its event loop; other threads may read slightly stale values. */
 public final class SessionStats {
     public long messagesIn;
     public long messagesOut;

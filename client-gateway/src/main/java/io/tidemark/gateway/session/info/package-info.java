@@ -1,4 +1,4 @@
-/** Connections as monitoring and system events show them. */
+/** Connection data for monitoring and system events. */
 @NullMarked
 package io.tidemark.gateway.session.info;
 

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Counts the accounts' connections in the whole cluster, for their {@code max_connections} and {@code max_leafnodes}. Each is
- * counted under a {@link #key}. Any thread.
+ * Counts each account's connections across the cluster, to enforce {@code max_connections} and {@code max_leafnodes}.
+ * Clients and leaf nodes are counted under separate {@link #key}s. Any thread.
  */
 public final class AccountConnections {
     private final Map<String, AccountUse> here = new ConcurrentHashMap<>();
@@ -16,7 +16,7 @@ public final class AccountConnections {
     private volatile Runnable watcher = () -> {};
     private volatile Supplier<CompletableFuture<Void>> recount = () -> CompletableFuture.completedFuture(null);
 
-    /** The account's name for its clients; no account has a name like that for its leaf nodes. */
+    /** The counter key: the account name for clients, and for leaf nodes a string that is not a valid account name. */
     public static String key(String account, boolean ofLeafs) {
         return ofLeafs ? account + " leafs" : account;
     }
@@ -29,18 +29,24 @@ public final class AccountConnections {
         return use(key).connections() + elsewhere.getOrDefault(key, 0L);
     }
 
-    /** Completed once the count is good enough to refuse a connection by: its client may have left another node just now. */
+    /**
+     * Completes when the count is recent enough to refuse a connection: the client may have just disconnected from
+     * another node.
+     */
     public CompletableFuture<Void> settled(String key, long max) {
         boolean dependsOnOthers = max >= 0 && elsewhere.containsKey(key) && inCluster(key) >= max;
         return dependsOnOthers ? recount.get() : CompletableFuture.completedFuture(null);
     }
 
-    /** {@code asking} has {@link #elsewhere} set anew; its result is completed then, or after a short while. */
+    /**
+     * Sets how to refresh {@link #elsewhere}. The future of {@code asking} completes after the refresh or a short
+     * timeout.
+     */
     public void recountBy(Supplier<CompletableFuture<Void>> asking) {
         recount = asking;
     }
 
-    /** The connections to this node, of the accounts that have some and a limit. */
+    /** This node's connection counts, for the accounts that have connections and a limit. */
     public Map<String, Long> limitedHere() {
         Map<String, Long> counts = new HashMap<>();
         here.forEach((account, use) -> {
@@ -57,7 +63,7 @@ public final class AccountConnections {
         watcher = onChange;
     }
 
-    /** Sets the connections to all other nodes, by account. */
+    /** Sets the total connection counts of all other nodes, by account. */
     public void elsewhere(Map<String, Long> counts) {
         elsewhere = Map.copyOf(counts);
     }

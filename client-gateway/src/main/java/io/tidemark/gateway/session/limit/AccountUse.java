@@ -2,7 +2,7 @@ package io.tidemark.gateway.session.limit;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What an account's connections to this node use together. Any thread. */
+/** One account's connection count on this node. Any thread. */
 public final class AccountUse {
     private final AtomicInteger here = new AtomicInteger();
     private final Runnable onChange;
@@ -20,7 +20,10 @@ public final class AccountUse {
         }
     }
 
-    /** Counts one less where there are more than {@code max}: of those who ask at once, no more go than have to. */
+    /**
+     * Decrements the count if it exceeds {@code max}. This is atomic, so concurrent callers close no more connections
+     * than necessary.
+     */
     public boolean leaveIfAbove(long max) {
         boolean leaves = here.getAndUpdate(count -> count > max ? count - 1 : count) > max;
         if (leaves) {
@@ -41,7 +44,7 @@ public final class AccountUse {
         }
     }
 
-    /** The connections that other nodes have to know of: none where the account has no limit. */
+    /** The count to report to other nodes: 0 if the account has no limit. */
     int limitedConnections() {
         return isLimited ? here.get() : 0;
     }

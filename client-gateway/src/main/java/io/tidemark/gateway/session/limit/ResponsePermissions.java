@@ -7,11 +7,14 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The reply subjects that a session has seen and may answer. Any thread. */
+/**
+ * Implements {@code allow_responses}: tracks the reply subjects that a session has received and may respond to. Any
+ * thread.
+ */
 public final class ResponsePermissions {
     public static final ResponsePermissions NONE = new ResponsePermissions(null, () -> 0);
 
-    /** Oldest out first beyond this. */
+    /** Beyond this number, the oldest subject is evicted. */
     private static final int MAX_SUBJECTS = 16384;
 
     private final @Nullable Responses rule;
@@ -27,7 +30,7 @@ public final class ResponsePermissions {
         return rule == null ? NONE : new ResponsePermissions(rule, nanoTime);
     }
 
-    /** A message with this reply subject was delivered. */
+    /** Records that a message with this reply subject was delivered. */
     public void delivered(String reply) {
         if (rule == null || reply.isEmpty()) {
             return;
@@ -44,7 +47,7 @@ public final class ResponsePermissions {
         }
     }
 
-    /** Counts an answer; false where none is due. */
+    /** Counts a response. Returns false if no response to this subject is allowed. */
     public boolean permit(String subject) {
         return rule != null && permit(rule, subject);
     }

@@ -3,12 +3,12 @@ package io.tidemark.gateway.session.limit;
 import java.time.Duration;
 
 /**
- * What a connection may use.
+ * The limits and timeouts of connections.
  *
  * @param maxPayload -1 for unlimited
  * @param maxSubscriptions per connection, 0 for unlimited
- * @param maxSubjectTokens of a subscription, 0 for unlimited
- * @param maxPingsOut unanswered pings, after which a connection is stale
+ * @param maxSubjectTokens per subscription subject, 0 for unlimited
+ * @param maxPingsOut the number of unanswered PINGs after which a connection is stale
  */
 public record SessionLimits(
         int maxControlLine,
@@ -29,6 +29,6 @@ public record SessionLimits(
             2,
             new Times(Duration.ofMinutes(2), Duration.ofSeconds(10), Duration.ofSeconds(2)));
 
-    /** How long things may take. */
+    /** Intervals and timeouts. */
     public record Times(Duration pingInterval, Duration writeDeadline, Duration authTimeout) {}
 }

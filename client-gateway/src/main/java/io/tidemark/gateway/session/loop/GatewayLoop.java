@@ -3,7 +3,7 @@ package io.tidemark.gateway.session.loop;
 import io.netty.channel.EventLoop;
 import io.tidemark.gateway.publish.AppendBatcher;
 import io.tidemark.gateway.publish.LoopTasks;
-import io.tidemark.gateway.session.loop.SessionOutput.News;
+import io.tidemark.gateway.session.loop.SessionOutput.FlushSignal;
 import io.tidemark.gateway.subject.Burst;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sessions of one event loop share: their caches, and the list of those that have something to flush. One task is
- * scheduled per burst, not per message. Owned by the loop but for {@link #flushSoon}.
+ * The state that the sessions of one event loop share: route caches, the append batcher, and the outputs to flush. One
+ * flush task is scheduled per burst, not per message. Owned by the loop, except for {@link #flushSoon}.
  */
 public final class GatewayLoop implements LoopTasks {
     private final int number;
@@ -42,7 +42,7 @@ public final class GatewayLoop implements LoopTasks {
     private List<SessionOutput> flushing = new ArrayList<>();
     private @Nullable AppendBatcher batcher;
     private final RelayedPublishes relayed;
-    private final SubscriptionCleanup departures;
+    private final SubscriptionCleanup subscriptionCleanup;
     private boolean flushScheduled;
     private boolean serviceOffered;
 
@@ -51,7 +51,7 @@ public final class GatewayLoop implements LoopTasks {
         this.eventLoop = eventLoop;
         this.router = router;
         this.relayed = new RelayedPublishes(this, router);
-        this.departures = new SubscriptionCleanup(this, router);
+        this.subscriptionCleanup = new SubscriptionCleanup(this, router);
     }
 
     public int number() {
@@ -62,20 +62,20 @@ public final class GatewayLoop implements LoopTasks {
         return eventLoop;
     }
 
-    public SubscriptionCleanup departures() {
-        return departures;
+    public SubscriptionCleanup subscriptionCleanup() {
+        return subscriptionCleanup;
     }
 
     public RouteCache cacheFor(String account) {
         return caches.computeIfAbsent(account, router::cacheFor);
     }
 
-    /** From here on messages can go into streams. */
+    /** Enables publishing to streams. */
     public void batcher(AppendBatcher appends) {
         batcher = appends;
     }
 
-    /** Sends an operation to a stream, behind what this loop's clients published to it. */
+    /** Sends an operation to a stream, after the messages that this loop's clients have published to it. */
     public CompletableFuture<FrameOutcome> submit(int stream, FrameOperation operation) {
         AppendBatcher appends = batcher;
         if (appends == null) {
@@ -87,9 +87,9 @@ public final class GatewayLoop implements LoopTasks {
     }
 
     /**
-     * Adds the message to each of the streams. {@code resume} is called when they have room again.
+     * Appends the message to each of the streams. If one is full, {@code resume} is called when it has room again.
      *
-     * @return false where the publisher should stop until then
+     * @return false if the publisher should pause until then
      */
     public boolean append(List<StreamTarget> streams, RouteCache account, Message message, Runnable resume) {
         AppendBatcher appends = batcher;
@@ -108,20 +108,20 @@ public final class GatewayLoop implements LoopTasks {
     }
 
     /**
-     * Flushes the output when what is being read now has been handled. Any thread.
+     * Schedules a flush of the output for the end of the current burst of reads. Any thread.
      *
-     * @param news what the output says of itself
+     * @param flushSignal the result of the output's {@code news()}
      */
-    public void flushSoon(SessionOutput output, News news) {
-        if (news == News.NONE) {
+    public void flushSoon(SessionOutput output, FlushSignal flushSignal) {
+        if (flushSignal == FlushSignal.NONE) {
             return;
         }
         if (!eventLoop.inEventLoop()) {
-            if (news == News.FIRST) {
+            if (flushSignal == FlushSignal.FIRST) {
                 fromOutside.add(output);
             }
-            Burst.wake(wakeUp, news == News.FIRST ? 0 : SessionOutput.MAX_CAPACITY);
-        } else if (news == News.FIRST) {
+            Burst.wake(wakeUp, flushSignal == FlushSignal.FIRST ? 0 : SessionOutput.MAX_CAPACITY);
+        } else if (flushSignal == FlushSignal.FIRST) {
             toFlush.add(output);
             scheduleFlush();
         }
@@ -146,7 +146,7 @@ public final class GatewayLoop implements LoopTasks {
         return relayed.add(delivery);
     }
 
-    /** A service was offered something: it hears when the burst has ended. */
+    /** Records that a request was offered to a service, so that the services are notified at the end of the burst. */
     public void serviceOffered() {
         serviceOffered = true;
         scheduleFlush();

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what one client says and hears, where {@code trace} is on. No secret gets into the log. Any thread. */
+/**
+ * Logs the protocol operations that one client sends and receives, if {@code trace} is on. Credentials are redacted.
+ * Any thread.
+ */
 public final class ProtocolTrace {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolTrace.class);
     private static final Pattern SECRET = Pattern.compile(
@@ -19,7 +22,7 @@ public final class ProtocolTrace {
     private final Object client;
     private volatile boolean isOn;
 
-    /** {@code client} is what lines begin with. */
+    /** {@code client} is the prefix of log lines. */
     public ProtocolTrace(Object client) {
         this.client = client;
     }
@@ -28,7 +31,7 @@ public final class ProtocolTrace {
         return isOn;
     }
 
-    /** Looks whether the log wants it: once for each read. */
+    /** Checks whether trace logging is enabled. Called once per read. */
     public void tick() {
         isOn = LOG.isTraceEnabled();
     }
@@ -76,7 +79,7 @@ public final class ProtocolTrace {
         return op instanceof ClientOp.Pong ? "PONG" : "not understood";
     }
 
-    /** A message went to one of the client's subscriptions. */
+    /** Logs a message delivered to one of the client's subscriptions. */
     public void out(Subscription subscription, Message message, Bytes headers) {
         LOG.trace(
                 "{} - ->> [{}{} {}{}]",
@@ -88,7 +91,7 @@ public final class ProtocolTrace {
         payload("->>", headers, message.payload());
     }
 
-    /** Anything else that the client was told. */
+    /** Logs any other operation sent to the client. */
     public void out(String line) {
         LOG.trace("{} - ->> [{}]", client, line);
     }
@@ -106,7 +109,7 @@ public final class ProtocolTrace {
         LOG.trace("{} - {} MSG_PAYLOAD: [{}{}]", client, direction, quoted(text), isLong ? "..." : "");
     }
 
-    /** On one line, whatever it holds. */
+    /** Quotes and escapes the text so that it stays on one log line. */
     public static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {

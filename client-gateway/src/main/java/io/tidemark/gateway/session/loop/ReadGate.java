@@ -6,8 +6,8 @@ import io.tidemark.gateway.subject.Backpressure;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a connection from being read while its credentials are judged, while a stream or a link has no room for what it
- * publishes, and for a moment where a receiver can hardly keep up. Owned by its event loop.
+ * Pauses reading from a connection: during authentication, while a stream or a link has no room for its messages, and
+ * briefly when a receiver is falling behind. Owned by the connection's event loop.
  */
 public final class ReadGate {
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
@@ -25,7 +25,7 @@ public final class ReadGate {
         this.stats = stats;
     }
 
-    /** Nothing is read until {@link #open} was called as often. */
+    /** Pauses reading until every call is matched by a call of {@link #open}. */
     public void hold() {
         holds++;
         channel.config().setAutoRead(false);
@@ -38,13 +38,13 @@ public final class ReadGate {
         }
     }
 
-    /** Calls {@link #open}. */
+    /** A reusable task that calls {@link #open}. */
     public Runnable opening() {
         return open;
     }
 
-    /** Heeds what stood in the way of the messages that this thread has just sent. */
-    public void heedBackpressure() {
+    /** Pauses reading if the messages that this thread has just sent met backpressure. */
+    public void applyBackpressure() {
         if (Backpressure.takeSlow() && !stalled && channel.isOpen()) {
             stalled = true;
             stats.stalls++;

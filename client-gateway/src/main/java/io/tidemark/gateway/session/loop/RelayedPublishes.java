@@ -14,7 +14,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What clients of nodes without a store publish to the streams and services here. Owned by the event loop but for {@link #add}. */
+/**
+ * Publishes messages that nodes without a store relay for their clients to the local streams and services. Owned by the
+ * event loop, except for {@link #add}.
+ */
 final class RelayedPublishes implements Publisher {
     private final GatewayLoop loop;
     private final SubjectRouter router;
@@ -29,7 +32,7 @@ final class RelayedPublishes implements Publisher {
         this.router = router;
     }
 
-    /** False where a stream has hardly any room left. Any thread. */
+    /** Queues a message. Returns false if a stream is nearly full. Any thread. */
     boolean add(Delivery delivery) {
         waiting.add(delivery);
         Burst.wake(wakeUp, delivery.message().size());

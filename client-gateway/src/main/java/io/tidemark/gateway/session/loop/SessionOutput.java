@@ -2,8 +2,8 @@ package io.tidemark.gateway.session.loop;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.tidemark.gateway.memory.ChunkQueue;
 import io.tidemark.gateway.memory.HeapBudget;
-import io.tidemark.gateway.memory.Pieces;
 import io.tidemark.gateway.memory.SharedArrays;
 import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.SessionLimits;
@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits to be written to one connection. Any thread appends, under this object's lock; the event loop alone writes to
- * the socket, and gives Netty only as much as the socket takes: the rest waits on the heap, small operations joined, large
- * payloads as they are, once for all their receivers.
+ * The output buffer of one connection. Any thread appends under this object's lock. Only the event loop writes to the
+ * socket, and it gives Netty only as much as the socket accepts. The rest waits on the heap: small operations are
+ * concatenated, and large payloads are referenced without copying, shared by all their receivers.
  */
 public final class SessionOutput {
 
     static final int MAX_CAPACITY = 64 << 10;
     private static final int LARGE_BYTES = 16 << 10;
-    /** After so much the event loop's other connections have their turn. */
+    /** After writing this much, yield to the event loop's other connections. */
     private static final int TURN_BYTES = 1 << 20;
 
     private final Channel channel;
@@ -38,11 +38,11 @@ public final class SessionOutput {
     private final Runnable onStuck;
 
     // Guarded by this.
-    private final Pieces pieces = new Pieces(MAX_CAPACITY);
+    private final ChunkQueue pieces = new ChunkQueue(MAX_CAPACITY);
     private final WireText.Repeated subjects = new WireText.Repeated();
 
     private boolean shut;
-    /** A flush will come: from the event loop soon, or when the socket takes more. */
+    /** True if a flush is pending, either scheduled on the event loop or waiting for the socket to become writable. */
     private boolean announced;
 
     private boolean hasFilled;
@@ -53,7 +53,7 @@ public final class SessionOutput {
     /** The arrays of the large payloads in {@link #pieces}, in order. */
     private final Deque<byte[]> shared = new ArrayDeque<>(0);
 
-    /** The pending bytes that lie in {@link #shared}, which the meter leaves out. */
+    /** The pending bytes in {@link #shared}, which the meter excludes. */
     private long sharedBytes;
 
     private long pending;
@@ -64,7 +64,7 @@ public final class SessionOutput {
     private boolean watched;
     private @Nullable Runnable ending;
     private boolean flushing;
-    /** The last piece that was taken left nothing behind. */
+    /** True if the last piece taken emptied the buffer. */
     private boolean isDrained;
 
     public SessionOutput(Channel channel, GatewayLoop loop, SessionLimits limits, HeapBudget memory, Runnable onStuck) {
@@ -77,28 +77,28 @@ public final class SessionOutput {
         this.onStuck = onStuck;
     }
 
-    /** What the event loop should know. */
-    public enum News {
+    /** The change in the buffer that the event loop must be notified of. */
+    public enum FlushSignal {
         NONE,
-        /** There is something to write. */
+        /** The buffer has data, and no flush was pending. */
         FIRST,
-        /** There is much to write. */
+        /** A flush is already pending, and another piece has filled up. */
         MORE
     }
 
-    /** What became of an append. */
+    /** The buffer's fill level after an append. */
     public enum Fill {
         FINE,
         /** Publishers should slow down for this connection. */
         NEARLY_FULL,
-        /** The connection holds more than it may: nothing else is taken. */
+        /** The pending bytes exceed the limit, and the output accepts nothing more. */
         OVERFLOWN
     }
 
-    /** Appends one of the server's operations; nothing where the output is shut. Any thread. */
+    /** Appends a protocol operation, unless the output is shut. Any thread. */
     public Fill say(Consumer<BytesWriter> operation) {
         Fill fill;
-        News news;
+        FlushSignal flushSignal;
         synchronized (this) {
             if (shut) {
                 return Fill.FINE;
@@ -107,15 +107,15 @@ public final class SessionOutput {
             int before = out.size();
             operation.accept(out);
             fill = added(out.size() - before);
-            news = news();
+            flushSignal = flushSignal();
         }
-        loop.flushSoon(this, news);
+        loop.flushSoon(this, flushSignal);
         return fill;
     }
 
     /**
-     * Appends a message. Call under the lock, where it isn't {@link #isShut}; ask for the {@link #news} before leaving it, and
-     * tell {@link GatewayLoop#flushSoon} after it.
+     * Appends a message. Call under the lock, and only if not {@link #isShut}. Get the {@link #flushSignal} before releasing
+     * the lock, and pass it to {@link GatewayLoop#flushSoon} afterwards.
      */
     public Fill message(Message message, Bytes sid, Bytes headers) {
         BytesWriter out = pieces.open();
@@ -135,7 +135,7 @@ public final class SessionOutput {
         return added(head + payload.size() + pieces.open().size());
     }
 
-    /** The same for the small message that the run is at. */
+    /** Appends the run's current message, which must be small. The same locking rules apply. */
     public Fill message(MessageRun run, Bytes sid) {
         BytesWriter out = pieces.open();
         int before = out.size();
@@ -143,20 +143,23 @@ public final class SessionOutput {
         return added(out.size() - before);
     }
 
-    /** What the event loop has to hear of the last appends, for {@link GatewayLoop#flushSoon}. Call under the lock. */
-    public News news() {
-        News news = announced ? hasFilled ? News.MORE : News.NONE : News.FIRST;
+    /**
+     * Returns and resets the notification for the latest appends, to pass to {@link GatewayLoop#flushSoon}. Call under
+     * the lock.
+     */
+    public FlushSignal flushSignal() {
+        FlushSignal flushSignal = announced ? hasFilled ? FlushSignal.MORE : FlushSignal.NONE : FlushSignal.FIRST;
         announced = true;
         hasFilled = false;
-        return news;
+        return flushSignal;
     }
 
-    /** True where nothing is taken any more. Call under the lock. */
+    /** True if the output accepts nothing more. Call under the lock. */
     public boolean isShut() {
         return shut;
     }
 
-    /** Counts a message that is about to be written; false where nothing is taken any more. Any thread. */
+    /** Counts a message that is about to be written. Returns false if the output is shut. Any thread. */
     public synchronized boolean count(SessionStats stats, int bytes) {
         if (!shut) {
             stats.out(bytes);
@@ -164,17 +167,20 @@ public final class SessionOutput {
         return !shut;
     }
 
-    /** Takes nothing from now on; what is there still leaves. */
+    /** Rejects further appends. Buffered data is still written. */
     public synchronized void shut() {
         shut = true;
     }
 
-    /** Bytes that wait for the client. Any thread. */
+    /** The bytes not yet written to the socket. Any thread. */
     public synchronized long pendingBytes() {
         return pending;
     }
 
-    /** False while half of what the connection may hold waits: the rest is for what consumers have on its way. Any thread. */
+    /**
+     * False while more than half of the limit is pending: the other half is reserved for consumer deliveries in flight.
+     * Any thread.
+     */
     public synchronized boolean hasRoom() {
         return shut || pending <= maxPendingBytes / 2;
     }
@@ -193,8 +199,8 @@ public final class SessionOutput {
     // --- on the event loop
 
     /**
-     * Writes as much as the socket takes. What comes once all was taken is announced anew: following a publisher would take
-     * each message alone, and fight it for the lock.
+     * Writes as much as the socket accepts, and stops once the buffer is empty. Later appends schedule a new flush:
+     * chasing a publisher would write each message separately and contend with it for the lock.
      */
     void flush() {
         flushing = true;
@@ -213,20 +219,20 @@ public final class SessionOutput {
         }
         channel.flush();
         flushing = false;
-        // The socket may have taken more at the very last: nobody else says so.
+        // The socket may have become writable during the last flush, and that event was ignored.
         if (channel.isWritable() && !isDrained) {
-            loop.flushSoon(this, News.FIRST);
+            loop.flushSoon(this, FlushSignal.FIRST);
         }
     }
 
-    /** The socket takes more again. */
+    /** Called when the socket's writability changes. */
     public void writable() {
         if (!flushing && channel.isWritable()) {
-            loop.flushSoon(this, News.FIRST);
+            loop.flushSoon(this, FlushSignal.FIRST);
         }
     }
 
-    /** Takes nothing from now on, and runs {@code end} once all has left. */
+    /** Rejects further appends, and runs {@code end} once everything is written. */
     public void endWhenWritten(Runnable end) {
         ending = end;
         shut();
@@ -234,7 +240,7 @@ public final class SessionOutput {
         endIfWritten();
     }
 
-    /** Gives up what wasn't handed to the socket. */
+    /** Shuts the output and discards the data not yet handed to the socket. */
     public synchronized void drop() {
         shut = true;
         pieces.clear();
@@ -246,7 +252,7 @@ public final class SessionOutput {
         meter.holds(0);
     }
 
-    /** The next bytes to write; null where none are left. */
+    /** The next bytes to write; null if none are left. */
     private synchronized @Nullable Bytes take() {
 
         Bytes next = pieces.take();
@@ -297,7 +303,7 @@ public final class SessionOutput {
         }
     }
 
-    /** Looks after the write deadline whether the write with this number has left. */
+    /** Checks after the write deadline whether the write with this number has completed. */
     private void watch(long number) {
         loop.eventLoop().schedule(() -> check(number), writeDeadlineNanos, TimeUnit.NANOSECONDS);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Removes the subscriptions of an event loop's connections that have ended, so many at a time that those who stay are served
- * between: thousands may leave at once. Owned by the loop.
+ * Removes the subscriptions of an event loop's closed connections in batches, so that the remaining connections are
+ * served in between: thousands may disconnect at once. Owned by the loop.
  */
 public final class SubscriptionCleanup {
     static final int REMOVED_AT_ONCE = 1000;
@@ -20,7 +20,7 @@ public final class SubscriptionCleanup {
     private final SubjectRouter router;
     private final Queue<Gone> waiting = new ArrayDeque<>();
 
-    /** How many more are removed before the others' turn. */
+    /** How many more subscriptions may be removed before yielding. */
     private int left = REMOVED_AT_ONCE;
 
     private record Gone(String account, Iterator<Subscription> subscriptions) {}
@@ -30,7 +30,7 @@ public final class SubscriptionCleanup {
         this.router = router;
     }
 
-    /** The subscriptions are over: they take no message meanwhile. */
+    /** Queues subscriptions for removal. They must be closed already, so that they receive nothing meanwhile. */
     public void add(String account, List<Subscription> subscriptions) {
         waiting.add(new Gone(account, subscriptions.iterator()));
         if (left > 0) {
@@ -49,7 +49,7 @@ public final class SubscriptionCleanup {
             }
         }
         if (left == 0) {
-            // Sockets are read before a timer's task; one that is only queued may come first.
+            // Use a timer: Netty reads sockets before a scheduled task, but may run a queued task first.
             loop.schedule(this::resume, 0);
         }
     }

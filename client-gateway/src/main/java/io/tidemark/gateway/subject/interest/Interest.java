@@ -1,8 +1,8 @@
 package io.tidemark.gateway.subject.interest;
 
 /**
- * What takes messages of a subject: a subscription, another node's or a leaf's subscribers, another account, a stream, a service. All
- * of them are found by one look-up in their account.
+ * A destination for the messages on a subject: a local subscription, subscribers on another node or a leaf node, an
+ * import, a stream or a service. One lookup in the account finds all of them.
  */
 public sealed interface Interest
         permits Subscription,
@@ -12,7 +12,7 @@ public sealed interface Interest
                 StreamTarget,
                 RemoteStreams,
                 ServiceInterest {
-    /** The queue group it is a member of; empty where it gets every message. */
+    /** The queue group; empty if this interest receives every message. */
     default String queue() {
         return "";
     }

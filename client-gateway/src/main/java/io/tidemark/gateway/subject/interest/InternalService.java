@@ -3,22 +3,22 @@ package io.tidemark.gateway.subject.interest;
 import io.tidemark.storage.Bytes;
 import java.util.function.Predicate;
 
-/** Answers requests under a prefix of subjects from within the node. */
+/** A service inside the node that answers requests under a subject prefix. */
 public interface InternalService {
     /**
-     * Takes the request, or says no by false: then the client hears that nobody responds. On the event loop of the client:
-     * must not block. Answers go through the outbox.
+     * Accepts the request, or returns false, in which case the client gets a no responders status. Called on the
+     * client's event loop; must not block. Responses go through the outbox.
      */
     boolean offer(Request request);
 
-    /** On an event loop, when everything that a burst of reads brought has been offered. */
+    /** Called on an event loop after all requests from a burst of reads have been offered. */
     default void burstEnded(int loop) {}
 
     /**
-     * What a client published to a service.
+     * A request that a client published to a service.
      *
      * @param reply empty for none
-     * @param headers the raw block, empty for none
+     * @param headers the raw header block, empty for none
      */
     record Request(String subject, String reply, Bytes headers, Bytes payload, Requester requester) {
         public Request(Message message, Requester requester) {
@@ -27,11 +27,12 @@ public interface InternalService {
     }
 
     /**
-     * Who asks.
+     * The client that sent a request.
      *
-     * @param user empty where nobody logged in
-     * @param connectionId the session's number
-     * @param mayPublish whether it may publish to all that a subject covers; never if it has come through an import
+     * @param user empty if no user is logged in
+     * @param connectionId the session ID
+     * @param mayPublish whether the client may publish to every subject that a pattern matches; always false if the
+     *     request came through an import
      */
     record Requester(String account, String user, long connectionId, int loop, Predicate<String> mayPublish) {}
 }

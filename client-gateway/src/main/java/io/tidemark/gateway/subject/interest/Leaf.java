@@ -3,26 +3,26 @@ package io.tidemark.gateway.subject.interest;
 import java.util.List;
 
 /**
- * A server on the other side of a leaf node connection, as the hub or as the leaf. It subscribes for its own clients, and gets
- * each message once. Any thread.
+ * The remote server of a leaf node connection, whether hub or leaf. It subscribes on behalf of its own clients and
+ * receives each message once. Any thread.
  */
 public interface Leaf {
-    /** What the origin of a hub begins with: hubs don't hear what other hubs listen to. */
+    /** The prefix of a hub's origin. One hub's interest isn't propagated to other hubs. */
     String HUB = "hub:";
 
-    /** What monitoring calls it. */
+    /** Identifies the connection in message traces. */
     default MessageTrace.Connection connection() {
         return new MessageTrace.Connection(MessageTrace.Kind.LEAF, 0, origin());
     }
 
-    /** What its messages are known by, also on other nodes: they don't go back there. Never empty. */
+    /** Tags messages from this server, also on other nodes, so that they aren't sent back to it. Never empty. */
     String origin();
 
     /**
-     * Sends it a message for its plain subscribers, and for one member of each of these queue groups.
+     * Sends a message for the server's plain subscribers and for one member of each of these queue groups.
      *
-     * @param to what the subscriptions match; the message may show another subject
-     * @return false where it doesn't take it
+     * @param to the subject that subscriptions match; the message may carry another one
+     * @return false if the message was refused
      */
     boolean deliver(String to, Message message, List<String> queues);
 }

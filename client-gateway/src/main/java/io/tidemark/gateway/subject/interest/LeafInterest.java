@@ -1,8 +1,8 @@
 package io.tidemark.gateway.subject.interest;
 
 /**
- * Subscriptions that a leaf node connection told of.
+ * Interest received over a leaf node connection.
  *
- * @param count how many of them, at least 1
+ * @param count the number of subscriptions, at least 1
  */
 public record LeafInterest(Leaf leaf, String queue, int count) implements Interest {}

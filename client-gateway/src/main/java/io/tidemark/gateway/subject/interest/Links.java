@@ -4,9 +4,12 @@ import io.tidemark.raft.UnavailableException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The way to the other nodes' subscribers; the route implements it. What one thread announces and sends arrives in order. */
+/**
+ * The links to subscribers on other nodes, implemented by the {@code route} package. Announcements and messages from
+ * one thread arrive in order.
+ */
 public interface Links {
-    /** Where there are no other nodes. */
+    /** For a node without other nodes. */
     Links NONE = new Links() {
         @Override
         public void announce(LocalInterest changed) {}
@@ -26,56 +29,61 @@ public interface Links {
     };
 
     /**
-     * Tells every node how many subscriptions of this kind there are here now: {@code SubjectRouter#count}. Of plain ones
-     * only the first and the last are announced.
+     * Sends every node the current number of local subscriptions of this kind: {@code SubjectRouter#count}. For plain
+     * subscriptions, only the first subscribe and the last unsubscribe are announced.
      */
     void announce(LocalInterest changed);
 
-    /** Sends a message to the node's {@code SubjectRouter#deliver}; false where the link can't take it. */
+    /** Sends a message to the node's {@code SubjectRouter#deliver}. Returns false if the link can't accept it. */
     boolean send(String node, Delivery delivery);
 
-    /** True where the node can be sent to. */
+    /** True if the link to the node is up. */
     boolean isUp(String node);
 
-    /** True where some node can be sent to. */
+    /** True if the link to any node is up. */
     default boolean isAnyUp() {
         return false;
     }
 
-    /** False where so little waits in the links that all of them have room. */
+    /** False if so little is queued that every link has room. */
     default boolean isBusy() {
         return false;
     }
 
-    /** False where consumers should deliver nothing to the node for now. */
+    /** False if consumers should pause deliveries to the node. */
     default boolean hasRoomForConsumers(String node) {
         return true;
     }
 
-    /** Completes once the node has taken all that was sent to it so far; fails where its link ends first. */
+    /** Completes once the node has received everything sent to it so far; fails if the link closes first. */
     default CompletableFuture<?> heardBy(String node) {
         return CompletableFuture.failedFuture(
                 new UnavailableException(UnavailableException.Reason.UNREACHABLE, "no link to " + node));
     }
 
-    /** Tells nodes without a store whether streams take this subject here now: {@code SubjectRouter#count}. */
+    /**
+     * Announces to nodes without a store whether streams currently capture this subject: {@code SubjectRouter#count}.
+     */
     void streamsChanged(LocalInterest changed);
 
     /**
      * A message for another node's subscribers.
      *
-     * @param to what the subscriptions must match; the message may show another subject
-     * @param plain for its plain subscriptions
-     * @param queues for one member each of these queue groups
-     * @param hops how often a node passed it on, because the members that it was meant for had gone
-     * @param leaf the {@link Leaf#origin} that it came from; empty for none
+     * @param to the subject that subscriptions must match; the message may carry another one
+     * @param plain whether the node's plain subscriptions receive the message
+     * @param queues the queue groups in which one member each receives the message
+     * @param hops how often the message was forwarded because its intended queue members had unsubscribed
+     * @param leaf the {@link Leaf#origin} that the message came from; empty for none
      */
     record Delivery(
             String account, String to, boolean plain, List<String> queues, int hops, Message message, String leaf) {
-        /** In the place of a queue group, for the node's streams; nobody can subscribe with such a name. */
+        /**
+         * A pseudo queue group that addresses the node's streams. The space keeps clients from subscribing with this
+         * name.
+         */
         public static final String STREAMS = "its streams";
 
-        /** Likewise, for the node's services. */
+        /** A pseudo queue group that addresses the node's services. */
         private static final String SERVICES = "its services";
 
         public Delivery {
@@ -87,17 +95,17 @@ public interface Links {
             this(account, to, plain, queues, hops, message, "");
         }
 
-        /** A message that a client of a node without a store has for streams. */
+        /** A message for streams, relayed by a node without a store. */
         public static Delivery forStreams(String account, Message message) {
             return new Delivery(account, message.subject(), false, List.of(STREAMS), 0, message);
         }
 
-        /** A request that a client of a node without a store has for a service. */
+        /** A request for a service, relayed by a node without a store. */
         public static Delivery forServices(String account, Message message) {
             return new Delivery(account, message.subject(), false, List.of(SERVICES), 0, message);
         }
 
-        /** A consumer's message shows the subject that it was stored under. */
+        /** True for a consumer delivery, which carries the subject under which it was stored. */
         public boolean isOfConsumer() {
             return !message.subject().equals(to);
         }
@@ -106,7 +114,7 @@ public interface Links {
             return queues.contains(STREAMS);
         }
 
-        /** True where no subscribers get it. */
+        /** True if the message is for streams or services instead of subscribers. */
         public boolean isForStore() {
             return isForStreams() || queues.contains(SERVICES);
         }

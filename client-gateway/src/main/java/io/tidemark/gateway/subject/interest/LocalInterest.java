@@ -1,13 +1,13 @@
 package io.tidemark.gateway.subject.interest;
 
 /**
- * A kind of subscription that this node has for others to hear of.
+ * The key under which a node counts its subscriptions and announces them to other nodes.
  *
- * @param queue empty for plain ones
- * @param leaf the {@link Leaf#origin} that it is for; empty for this node's own clients
+ * @param queue empty for plain subscriptions
+ * @param leaf the {@link Leaf#origin} of the subscriptions; empty for the node's own clients
  */
 public record LocalInterest(String account, String subject, String queue, String leaf) {
-    /** The interest of clients. */
+    /** The interest of the node's own clients. */
     public LocalInterest(String account, String subject, String queue) {
         this(account, subject, queue, "");
     }

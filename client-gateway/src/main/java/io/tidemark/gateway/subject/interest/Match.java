@@ -23,12 +23,12 @@ public final class Match {
     public final Leaf[] leafs;
 
     public final SubjectImport[] imports;
-    /** The nodes whose streams take it, where this one has no store; always in the same order. */
+    /** If this node has no store, the nodes whose streams capture the subject; always in the same order. */
     public final String[] storeNodes;
-    /** The account's interest has changed since where it has another one now. */
+    /** The generation of the account's interest when it was matched. The match is stale if the current one differs. */
     public final long generation;
 
-    /** Null where none serves it. */
+    /** Null if no service handles the subject. */
     public final @Nullable InternalService service;
 
     private final List<StreamTarget> streams;
@@ -45,12 +45,12 @@ public final class Match {
         service = builder.service;
     }
 
-    /** The streams that take it. */
+    /** The streams that capture the subject. */
     public List<StreamTarget> streams() {
         return streams;
     }
 
-    /** How many subscriptions and members of queue groups it lists. */
+    /** The number of plain subscriptions and queue group members. */
     public int subscribers() {
         int count = plain.length;
         for (QueueGroup queue : queues) {
@@ -67,22 +67,22 @@ public final class Match {
         return plain.length > 0 || plainNodes.length > 0 || leafs.length > 0;
     }
 
-    /** The one plain subscription on this node; null where there are none or several, or a leaf node has some. */
+    /** The only plain subscription on this node; null if there are none or several, or if a leaf node has any. */
     public @Nullable Subscription onlyPlain() {
         return plain.length == 1 && leafs.length == 0 ? plain[0] : null;
     }
 
-    /** True where nobody subscribes to it in a queue group, on another node or in another account. */
+    /** True if the subject has no queue group, no subscriber on another node and no import. */
     public boolean isPlainAndHere() {
         return queues.length == 0 && plainNodes.length == 0 && imports.length == 0;
     }
 
-    /** True where a subscriber on any node or a stream gets it. */
+    /** True if a subscriber on any node, a stream or an import receives the message. */
     public boolean isTaken() {
         return hasSubscribers() || !streams.isEmpty() || imports.length > 0;
     }
 
-    /** The other nodes with subscribers of any kind, some of them more than once. */
+    /** The other nodes with subscribers of any kind, possibly with duplicates. */
     public Stream<String> nodes() {
         return Stream.concat(
                 Arrays.stream(plainNodes),
@@ -92,7 +92,7 @@ public final class Match {
                         .map(member -> ((RemoteInterest) member).node()));
     }
 
-    /** Null where nobody is in it. */
+    /** The queue group with this name; null if it has no members. */
     public @Nullable QueueGroup queue(String name) {
         for (QueueGroup queue : queues) {
             if (queue.name.equals(name)) {
@@ -102,15 +102,15 @@ public final class Match {
         return null;
     }
 
-    /** The members of one queue group, whatever the patterns they subscribed with. */
+    /** The members of one queue group, regardless of the patterns that they subscribed with. */
     public static final class QueueGroup {
         public final String name;
         public final Interest[] members;
         public final int weight;
-        /** Its members on this node and behind its leafs; null where there are none. */
+        /** The members on this node and its leaf nodes; null if there are none. */
         public final @Nullable QueueGroup here;
 
-        /** Its members behind leafs, who are asked when nobody else takes a message; null where there are none. */
+        /** The members on leaf nodes, tried only if no other member accepts a message; null if there are none. */
         public final @Nullable QueueGroup behindLeafs;
 
         private QueueGroup(List<Interest> all) {
@@ -136,7 +136,7 @@ public final class Match {
             this.here = local.size() == all.size() ? this : local.isEmpty() ? null : new QueueGroup(local);
         }
 
-        /** The index of the member at {@code point} of the weights' sum. */
+        /** The index of the member at offset {@code point} in the cumulative weights. */
         public int memberAt(int point) {
             int rest = point;
             for (int i = 0; i < members.length; i++) {
@@ -155,7 +155,7 @@ public final class Match {
         }
     }
 
-    /** Collects what a tree shows. Most subjects have one plain subscriber and nothing else. */
+    /** Collects the results of a tree lookup. Most subjects have one plain subscriber and nothing else. */
     public static final class Builder {
         private final List<Subscription> plain = new ArrayList<>(2);
         private final List<String> plainNodes = new ArrayList<>(0);
@@ -167,7 +167,7 @@ public final class Match {
         private @Nullable Map<String, List<Interest>> queues;
         private @Nullable InternalService service;
 
-        /** {@code generation} is the interest's from before it was matched. */
+        /** {@code generation} is the interest's generation, read before the lookup. */
         public Builder(long generation) {
             this.generation = generation;
         }

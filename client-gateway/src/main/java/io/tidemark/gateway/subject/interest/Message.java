@@ -3,11 +3,11 @@ package io.tidemark.gateway.subject.interest;
 import io.tidemark.storage.Bytes;
 
 /**
- * A message on its way to subscribers.
+ * A message in flight to subscribers.
  *
- * @param subject what the subscriber sees
+ * @param subject the subject that the subscriber sees
  * @param reply empty for none
- * @param headers the raw block, empty for none
+ * @param headers the raw header block, empty for none
  */
 public record Message(String subject, String reply, Bytes headers, Bytes payload) {
     public int size() {

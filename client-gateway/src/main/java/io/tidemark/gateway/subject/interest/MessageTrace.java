@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one message goes on this node, for who asks by the header {@code Nats-Trace-Dest}. With {@code Nats-Trace-Only} it goes
- * nowhere: what is told is where it would. Owned by the thread that delivers the message.
+ * Records the path of one message on this node, as requested by the header {@code Nats-Trace-Dest}. With {@code
+ * Nats-Trace-Only} the message isn't delivered, and the trace reports where it would go. Owned by the thread that
+ * delivers the message.
  */
 public final class MessageTrace {
     private static final String DESTINATION = "Nats-Trace-Dest";
@@ -45,9 +46,9 @@ public final class MessageTrace {
         return headers.getOrDefault(name, List.of("")).get(0);
     }
 
-    /** What a message passes. */
+    /** A connection through which a message enters or leaves. */
     public record Connection(Kind kind, long id, String name) {
-        /** Something in the node itself. */
+        /** A sender or receiver inside the node. */
         static final Connection INTERNAL = new Connection(Kind.ACCOUNT, 0, "");
 
         public static Connection ofNode(String name) {
@@ -73,12 +74,12 @@ public final class MessageTrace {
         }
     }
 
-    /** False where a message with these headers certainly isn't traced. */
+    /** False if a message with these headers is certainly not traced. */
     public static boolean isAsked(Bytes headers) {
         return !headers.isEmpty() && NatsHeaders.find(headers, DESTINATION).isPresent();
     }
 
-    /** Null where nobody asks. */
+    /** Starts a trace; null if the message doesn't request one. */
     public static @Nullable MessageTrace of(Message message, String account, Connection from) {
         String wanted = message.headers().isEmpty()
                 ? ""
@@ -94,12 +95,12 @@ public final class MessageTrace {
         return trace;
     }
 
-    /** Where the answer goes: the publisher has to be allowed to send there. */
+    /** The subject of the trace events. The publisher needs permission to publish to it. */
     public String destination() {
         return destination;
     }
 
-    /** True where the message itself must not arrive. */
+    /** True if the message itself must not be delivered. */
     public boolean isOnly() {
         return isOnly;
     }
@@ -113,7 +114,7 @@ public final class MessageTrace {
         });
     }
 
-    /** A subscriber here gets it. */
+    /** Records delivery to a local subscriber. */
     public void delivered(Subscription subscription) {
         Connection to = subscription.receiver().connection();
         add("eg", json -> {
@@ -122,12 +123,15 @@ public final class MessageTrace {
         });
     }
 
-    /** A stream takes it. */
+    /** Records that a stream captures the message. */
     public void stored(StreamTarget stream, String subject) {
         add("js", json -> json.text("stream", stream.name()).text("subject", subject));
     }
 
-    /** Another node, or a leaf, gets it: the message as it goes there, where the trace goes on. */
+    /**
+     * Records forwarding to another node or a leaf node. Returns the message with the hop header under which the trace
+     * continues there.
+     */
     public Message onward(Connection to, Message message) {
         String next = hop.isEmpty() ? Integer.toString(++hops) : hop + "." + ++hops;
         add("eg", json -> {
@@ -138,13 +142,13 @@ public final class MessageTrace {
         return new Message(message.subject(), message.reply(), marked, message.payload());
     }
 
-    /** The message as it is kept: whoever reads it later has nothing to trace. */
+    /** Removes the trace headers, so that a stored message isn't traced again when it is read. */
     public static Message untraced(Message message) {
         Bytes rest = NatsHeaders.without(message.headers(), Set.of(DESTINATION, ONLY, HOP));
         return new Message(message.subject(), message.reply(), rest, message.payload());
     }
 
-    /** What happened here; {@code server} writes which server this is. */
+    /** The trace event of this node. {@code server} writes the server's description. */
     public Message event(Consumer<Json> server) {
         Bytes body = Json.object(json -> json.object("server", server)
                 .object("request", request -> {

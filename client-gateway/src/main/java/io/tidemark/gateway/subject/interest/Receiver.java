@@ -2,40 +2,46 @@ package io.tidemark.gateway.subject.interest;
 
 import io.tidemark.stream.model.message.MessageRun;
 
-/** A subscriber: a client's session, or something in the node itself. All of it may be called on any thread. */
+/** A subscriber: a client's session or a component inside the node. All methods may be called on any thread. */
 public interface Receiver {
-    /** Gives it a message for one of its subscriptions; false where that is over, and somebody else may have it. */
+    /**
+     * Delivers a message for one of the receiver's subscriptions. Returns false if the subscription is closed, so that
+     * another subscriber can take the message.
+     */
     boolean deliver(Subscription subscription, Message message);
 
-    /** The same, with the subject that was matched: a consumer's message shows another one. */
+    /**
+     * Delivers a message together with the matched subject, which differs from the message's subject in a consumer
+     * delivery.
+     */
     default boolean deliver(Subscription subscription, String to, Message message) {
         return deliver(subscription, message);
     }
 
-    /** Takes as many of the run's messages as it can at once; the others are delivered one by one. */
+    /** Takes as many of the run's messages as possible in one step. The rest are delivered one by one. */
     default void take(Subscription subscription, MessageRun run) {}
 
-    /** False while so much waits for it that a consumer should pause. */
+    /** False while the receiver has so much pending that a consumer should pause. */
     default boolean hasRoom() {
         return true;
     }
 
-    /** What monitoring calls it. */
+    /** Identifies the receiver in message traces. */
     default MessageTrace.Connection connection() {
         return MessageTrace.Connection.INTERNAL;
     }
 
-    /** False where it may not see what is sent to this subject. */
+    /** False if the receiver's permissions deny messages on this subject. */
     default boolean maySee(Subscription subscription, String subject) {
         return true;
     }
 
-    /** False where it doesn't want its own messages back. */
+    /** False if the receiver doesn't want its own messages back. */
     default boolean wantsEcho() {
         return true;
     }
 
-    /** A receiver that may send messages on, and so needs the subject that they were sent to. */
+    /** A receiver that may forward messages, and so needs the subject that they were sent to. */
     interface Forwarding extends Receiver {
         @Override
         boolean deliver(Subscription subscription, String to, Message message);

@@ -4,15 +4,16 @@ import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 
 /**
- * A node without a store relays its clients' API requests without their users. For the requests that may need more rights than
- * that of their own subject, a header says whether the user may publish everything.
+ * Carries publish permissions with relayed API requests. A node without a store relays its clients' requests without
+ * their users. For requests that may need permissions beyond their own subject, a header states whether the user may
+ * publish to all subjects.
  */
 public final class RelayedPermissions {
     private static final String HEADER = "Tidemark-May-Publish";
 
     private RelayedPermissions() {}
 
-    /** The headers to relay. A client's own word doesn't count. */
+    /** The headers to relay. If the client has set the permission header itself, its headers are discarded. */
     public static Bytes headers(InternalService.Request request) {
         if (!needsPermissions(request.subject())) {
             return request.headers();

@@ -1,4 +1,4 @@
 package io.tidemark.gateway.subject.interest;
 
-/** Streams of another node, where this one has no store. */
+/** The interest of another node's streams, used if this node has no store. */
 public record RemoteStreams(String node) implements Interest {}

@@ -1,7 +1,7 @@
 package io.tidemark.gateway.subject.interest;
 
 /**
- * A stream that takes messages of a subject.
+ * A stream that captures the messages on a subject.
  *
  * @param allowsBatches whether publishers may send batches with flow control
  */

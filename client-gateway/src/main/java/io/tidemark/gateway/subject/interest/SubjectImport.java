@@ -6,20 +6,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way from one account's subjects into another's. It isn't announced to other nodes: a message crosses where it was
- * published.
+ * An import, which forwards messages from one account's subjects to another's. It isn't announced to other nodes: a
+ * message crosses accounts on the node at which it was published.
  *
- * @param account where it leads
- * @param answers for how long the other account may answer; null where what crosses is no request
+ * @param account the destination account
+ * @param answers how the destination account may respond; null for a stream import
  */
 public record SubjectImport(
         String account, SubjectMapper mapper, @Nullable Answers answers) implements Interest {
-    /** How a request may be answered: once, or as often as one likes, within the time. */
+    /** The responses allowed for a request: one or any number, within a time limit. */
     public record Answers(boolean several, Duration within) {}
 
     /**
-     * From the subjects of the first pattern to those of the second, whose wildcards stand for the first one's, in order.
-     * Throws {@link IllegalArgumentException} where they don't fit.
+     * Maps subjects of the first pattern to the second, whose wildcards correspond to those of the first in order.
+     * Throws {@link IllegalArgumentException} if the patterns are incompatible.
      */
     public static SubjectMapper mapper(String from, String to) {
         StringBuilder destination = new StringBuilder();

@@ -15,23 +15,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values under subjects that may hold wildcards, found by literal subject.
+ * A trie that stores values under subjects, which may contain wildcards, and matches them by literal subject.
  *
- * <p>Changes exclude each other by this object's lock. Matching takes none: it sees each change that was complete when it
- * began, and may see later ones. What it found is good as long as {@link #generation}, read before, stays the same. Nothing recurses: a subject may have
- * thousands of tokens.
+ * <p>Changes are serialized by this object's lock. Matching takes no lock: it sees every change that completed before
+ * it began, and may see later ones. A result stays valid as long as {@link #generation}, read before matching, is
+ * unchanged. No method recurses, because a subject may have thousands of tokens.
  */
 public final class SubjectTree<V> {
     private static final Object[] NONE = new Object[0];
 
-    /** Beyond so many values under one subject, copying them all for each change costs more than a set does. */
+    /** Beyond this many values under one subject, copying the array on each change costs more than using a set. */
     private static final int FEW = 32;
 
     private final Node root = new Node();
     private volatile long generation;
     private volatile int size;
 
-    /** Rises after each change. */
+    /** Increases after each change. */
     public long generation() {
         return generation;
     }
@@ -44,22 +44,25 @@ public final class SubjectTree<V> {
         append(grow(subject), value);
     }
 
-    /** Adds one of very many, perhaps: it is found as the others are, but can't be replaced, and goes by {@link #leave}. */
-    public synchronized void join(String subject, V value) {
+    /**
+     * Adds a value under a subject that may have very many. The value matches like any other, but can't be replaced and
+     * must be removed with {@link #removeMember}.
+     */
+    public synchronized void addMember(String subject, V value) {
         Node node = grow(subject);
         if (node.values.length < FEW) {
             append(node, value);
             return;
         }
-        if (node.crowd.isEmpty()) {
-            node.crowd = ConcurrentHashMap.newKeySet();
+        if (node.overflow.isEmpty()) {
+            node.overflow = ConcurrentHashMap.newKeySet();
         }
-        node.crowd.add(value);
+        node.overflow.add(value);
         changed(1);
     }
 
-    /** Removes what has joined; false where it isn't there. */
-    public synchronized boolean leave(String subject, V value) {
+    /** Removes a value added by {@code join}. Returns false if it is absent. */
+    public synchronized boolean removeMember(String subject, V value) {
         return removeAt(subject, node -> node.leaves(value) ? value : removeValue(node, value::equals)) != null;
     }
 
@@ -82,8 +85,8 @@ public final class SubjectTree<V> {
     }
 
     /**
-     * Puts the value in the place of the first one under exactly this subject that passes: whoever matches meanwhile sees one
-     * of them. Adds it where there is none, and returns true.
+     * Replaces the first value under exactly this subject that satisfies the predicate; a concurrent match sees either
+     * the old or the new value. If there is no such value, adds the new one and returns true.
      */
     public synchronized boolean replace(String subject, Predicate<? super V> which, V value) {
         Node node = find(subject);
@@ -99,13 +102,13 @@ public final class SubjectTree<V> {
         return false;
     }
 
-    /** True where a value stands under exactly this subject. */
+    /** True if a value is stored under exactly this subject. */
     public boolean holds(String subject) {
         Node node = find(subject);
         return node != null && node.hasValues();
     }
 
-    /** True where a value under exactly this subject passes: they are shown until one does. */
+    /** True if a value under exactly this subject satisfies the predicate. Stops at the first one that does. */
     @SuppressWarnings("unchecked")
     public boolean anyAt(String subject, Predicate<? super V> which) {
         Node node = find(subject);
@@ -114,10 +117,10 @@ public final class SubjectTree<V> {
                 return true;
             }
         }
-        return node != null && node.crowd.stream().anyMatch(value -> which.test((V) value));
+        return node != null && node.overflow.stream().anyMatch(value -> which.test((V) value));
     }
 
-    /** Shows all that there is, with the subject that it stands under. */
+    /** Visits every value with its subject. */
     public void each(BiConsumer<String, ? super V> found) {
         StringBuilder subject = new StringBuilder();
         Deque<Branch> left = new ArrayDeque<>();
@@ -138,7 +141,10 @@ public final class SubjectTree<V> {
     /** A node that is still to be visited, its token, and a position in the subject. */
     private record Branch(Node node, String token, int at) {}
 
-    /** Shows every value whose subject has a literal one in common with the pattern, which must be valid. */
+    /**
+     * Visits every value whose subject overlaps the pattern, so that some literal subject matches both. The pattern
+     * must be valid.
+     */
     public void overlapping(String pattern, Consumer<? super V> found) {
         List<Node> level = List.of(root);
         for (String token : pattern.split("\\.", -1)) {
@@ -175,14 +181,17 @@ public final class SubjectTree<V> {
         return -1;
     }
 
-    /** Removes the first value under exactly this subject that passes; null where there is none. */
+    /**
+     * Removes and returns the first value under exactly this subject that satisfies the predicate; null if there is
+     * none.
+     */
     public synchronized @Nullable V remove(String subject, Predicate<? super V> which) {
         return removeAt(subject, node -> removeValue(node, which));
     }
 
-    /** Shows every value whose subject covers the literal one; a subject with an empty token is covered by none. */
+    /** Visits every value whose subject matches the literal subject. A subject with an empty token matches nothing. */
     public void match(String literal, Consumer<? super V> found) {
-        Deque<Branch> left = null; // Most subjects have one way down.
+        Deque<Branch> left = null; // Allocated lazily: most subjects follow a single path.
         Node node = hasEmptyToken(literal) ? null : root;
         int from = 0;
         while (node != null) {
@@ -214,8 +223,8 @@ public final class SubjectTree<V> {
     }
 
     /**
-     * Whether the same values cover every literal subject that begins like this one, up to the token that starts at
-     * {@code from}, and has as many tokens.
+     * Whether the same values match every literal subject that has this one's prefix up to offset {@code from} and the
+     * same number of tokens.
      */
     public boolean ignoresTokensFrom(int from, String literal) {
         if (hasEmptyToken(literal)) {
@@ -241,7 +250,7 @@ public final class SubjectTree<V> {
         generation++;
     }
 
-    /** {@code removal} takes a value from the subject's node, or none. */
+    /** {@code removal} removes and returns a value from the subject's node, or returns null. */
     private @Nullable V removeAt(String subject, Function<Node, @Nullable V> removal) {
         Deque<Branch> parents = new ArrayDeque<>();
         Node node = root;
@@ -283,9 +292,9 @@ public final class SubjectTree<V> {
         for (Object value : node.values) {
             found.accept((V) value);
         }
-        Set<Object> crowd = node.crowd;
-        if (!crowd.isEmpty()) {
-            crowd.forEach(value -> found.accept((V) value));
+        Set<Object> overflow = node.overflow;
+        if (!overflow.isEmpty()) {
+            overflow.forEach(value -> found.accept((V) value));
         }
     }
 
@@ -301,26 +310,26 @@ public final class SubjectTree<V> {
                 || subject.contains("..");
     }
 
-    /** What stands below one token. */
+    /** The values and the subtree under one token. */
     private static final class Node {
         private final Map<String, Node> children = new ConcurrentHashMap<>(2);
         private volatile @Nullable Node any;
         private volatile @Nullable Node rest;
         private volatile Object[] values = NONE;
 
-        /** Those that joined when the values were many. */
-        private volatile Set<Object> crowd = Set.of();
+        /** The values added by {@code join} after the array had reached {@code FEW}. */
+        private volatile Set<Object> overflow = Set.of();
 
         boolean leaves(Object value) {
-            boolean hasLeft = !crowd.isEmpty() && crowd.remove(value);
-            if (hasLeft && crowd.isEmpty()) {
-                crowd = Set.of();
+            boolean hasLeft = !overflow.isEmpty() && overflow.remove(value);
+            if (hasLeft && overflow.isEmpty()) {
+                overflow = Set.of();
             }
             return hasLeft;
         }
 
         boolean hasValues() {
-            return values.length > 0 || !crowd.isEmpty();
+            return values.length > 0 || !overflow.isEmpty();
         }
 
         @Nullable
@@ -338,7 +347,7 @@ public final class SubjectTree<V> {
             children.forEach(action);
         }
 
-        /** Adds the children, but {@link #rest}, that the token leads to. */
+        /** Adds the children that match the token, except {@link #rest}. */
         void addMatching(String token, boolean isWildcard, List<Node> into) {
             if (isWildcard) {
                 into.addAll(children.values());

@@ -3,7 +3,10 @@ package io.tidemark.gateway.subject.interest;
 import io.tidemark.gateway.wire.WireText;
 import io.tidemark.storage.Bytes;
 
-/** A client's subscription. Its session guards the counts; the rest never changes. */
+/**
+ * A subscription of a client or an internal receiver. Its session guards the delivery counts; its subject, queue and
+ * SID never change.
+ */
 public final class Subscription implements Interest {
     private final Receiver receiver;
     private final String subject;
@@ -16,10 +19,10 @@ public final class Subscription implements Interest {
     private boolean hasPulled;
 
     /**
-     * A subscription that isn't known to any account yet.
+     * Creates a subscription that isn't registered in any account yet.
      *
-     * @param queue empty for a plain one
-     * @param filtered its receiver may not see all that matches
+     * @param queue empty for a plain subscription
+     * @param filtered true if the receiver's permissions may deny some matching subjects
      */
     public Subscription(Receiver receiver, String subject, String queue, String sid, boolean filtered) {
         this.receiver = receiver;
@@ -42,7 +45,7 @@ public final class Subscription implements Interest {
         return queue;
     }
 
-    /** As the client wrote it. */
+    /** The SID as the client sent it. */
     public Bytes sid() {
         return sid;
     }
@@ -55,7 +58,7 @@ public final class Subscription implements Interest {
         return filtered;
     }
 
-    /** Other permissions hold. */
+    /** Updates the flag after the permissions have changed. */
     public void filtered(boolean isFiltered) {
         filtered = isFiltered;
     }
@@ -64,12 +67,12 @@ public final class Subscription implements Interest {
         return delivered;
     }
 
-    /** After how many messages it ends, 0 for never. */
+    /** The auto-unsubscribe limit in messages; 0 for none. */
     public long max() {
         return max;
     }
 
-    /** Counts one message; false where the subscription is over and doesn't get it. */
+    /** Counts one delivery. Returns false if the subscription is closed and must not receive the message. */
     public boolean count() {
         if (over) {
             return false;
@@ -79,7 +82,10 @@ public final class Subscription implements Interest {
         return true;
     }
 
-    /** Ends it after so many messages since its start, 0 for now; true where it is over. */
+    /**
+     * Closes the subscription after this total number of messages; 0 closes it at once. Returns true if it is now
+     * closed.
+     */
     public boolean endAfter(long messages) {
         max = messages;
         over |= delivered >= messages;
@@ -94,7 +100,10 @@ public final class Subscription implements Interest {
         over = true;
     }
 
-    /** Notes that a pull request has named it for its messages. On its session's event loop, as is {@link #hasPulled}. */
+    /**
+     * Records that a pull request has used this subscription as its inbox. Call on the session's event loop, like
+     * {@link #hasPulled}.
+     */
     public void pulled() {
         hasPulled = true;
     }

@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A service in the account AUTH decides about everybody but itself and the users of the account OTHER. */
+/**
+ * A callout service in the account AUTH authenticates all clients except its own user and the users of the account
+ * OTHER.
+ */
 class CalloutAuthenticatorTest {
     private static final ClientDetails CLIENT_DETAILS =
             new ClientDetails("192.0.2.1", 7, new ClientSoftware("till", "go", "1"), 1, "", "");
@@ -79,7 +82,7 @@ class CalloutAuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theServiceSaysWhoAStrangerIs(boolean isSealed) {
+    void theServiceAssignsAUserToAnUnknownClient(boolean isSealed) {
         service.permissions = permissions -> permissions.object("pub", pub -> pub.texts("allow", List.of("ok.>")));
 
         AuthResult authResult = authenticate("alice", "?", isSealed ? service.exchange.publicKey() : "");
@@ -94,13 +97,13 @@ class CalloutAuthenticatorTest {
     }
 
     @Test
-    void theServiceIsToldWhoAsksAndWhatTheClientShows() {
+    void theRequestIdentifiesTheServerAndCarriesTheClientsCredentials() {
         authenticate("alice", "secret", "");
 
         Jwt request = service.request.orElseThrow();
         JsonObject nats = request.nats();
         assertThat(request.issuer()).isEqualTo(server.publicKey());
-        assertThat(request.audience()).isEqualTo("nats-authorization-request");
+        assertThat(request.subscribers()).isEqualTo("nats-authorization-request");
         assertThat(nats.object("server_id").text("name")).isEqualTo("n1");
         assertThat(nats.object("client_info").text("host")).isEqualTo("192.0.2.1");
         assertThat(nats.object("client_info").text("kind")).isEqualTo("Client");
@@ -109,7 +112,7 @@ class CalloutAuthenticatorTest {
     }
 
     @Test
-    void onlySomeAreAskedAbout() {
+    void exemptUsersAndAccountsBypassTheCallout() {
         service.isSilent = true;
 
         assertThat(admitted("other").account()).isEqualTo("OTHER");
@@ -119,7 +122,7 @@ class CalloutAuthenticatorTest {
     }
 
     @Test
-    void withoutConfiguredUsersNobodyIsTheServiceByName() {
+    void withoutConfiguredUsersTheServicesNameDoesNotBypassTheCallout() {
         service.place = "$G";
 
         assertThat(authenticate(AuthConfig.OPEN, "auth", "any", "")).isEqualTo(AuthResult.VIOLATION);
@@ -127,7 +130,7 @@ class CalloutAuthenticatorTest {
     }
 
     @Test
-    void nobodyInTheServicesAccountMayPretendToBeAServer() {
+    void usersOfTheServicesAccountMayNotPublishToTheCalloutSubject() {
         service.place = "AUTH";
 
         assertThat(admitted("auth").publish().permitsPublish(Callout.SUBJECT)).isFalse();
@@ -136,14 +139,14 @@ class CalloutAuthenticatorTest {
     }
 
     @Test
-    void aUserLeavesWhenItsTokenExpires() {
+    void aUserExpiresWithItsJwt() {
         service.claims = claims -> claims.number("exp", FakeAuthService.NOW + 5);
 
         assertThat(admitted("alice").bounds().expires()).isEqualTo(FakeAuthService.NOW + 5);
     }
 
     @Test
-    void anAnswerIsCheckedAgainWithoutAskingAgain() {
+    void reauthenticationChecksTheEarlierResponseWithoutANewCallout() {
         Admitted first = (Admitted) authenticate("alice", "?", "");
         answered = first.calloutJwt();
 
@@ -154,7 +157,7 @@ class CalloutAuthenticatorTest {
         assertThat(service.questions).isOne();
     }
 
-    /** Answers that let nobody in. */
+    /** Responses that must be refused. */
     private enum Flaw {
         ERROR,
         EMPTY,
@@ -171,7 +174,7 @@ class CalloutAuthenticatorTest {
 
     @ParameterizedTest
     @EnumSource(Flaw.class)
-    void anAnswerWithAFlawLetsNobodyIn(Flaw flaw) {
+    void anInvalidResponseRefusesTheClient(Flaw flaw) {
         switch (flaw) {
             case ERROR -> service.error = "not today";
             case EMPTY -> service.isEmpty = true;

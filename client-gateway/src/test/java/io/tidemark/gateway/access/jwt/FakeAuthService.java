@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Answers callouts as a service written with NATS's libraries does. What it says can be changed in each part. */
+/**
+ * Responds to auth callouts like a service written with the NATS libraries. Tests can change each part of the response.
+ */
 public final class FakeAuthService implements AccountRequests {
     public static final long NOW = 1_800_000_000;
 
@@ -24,7 +26,7 @@ public final class FakeAuthService implements AccountRequests {
     boolean isSilent;
     boolean isEmpty;
     String error = "";
-    /** Empty for the user and the server that the request names. */
+    /** Empty to use the user and the server that the request names. */
     String user = "";
 
     String server = "";

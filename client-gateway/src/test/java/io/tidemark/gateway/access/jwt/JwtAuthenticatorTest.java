@@ -9,7 +9,7 @@ import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.Refusal;
 import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.access.jwt.JwtAuthenticator.Admittance;
+import io.tidemark.gateway.access.jwt.JwtAuthenticator.OperatorSettings;
 import io.tidemark.gateway.access.key.ExchangeKey;
 import io.tidemark.gateway.access.key.SigningKey;
 import io.tidemark.gateway.wire.ConnectOptions;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Judges tokens that NATS's own library has made. */
+/** Authenticates with JWTs created by the NATS jwt library. */
 class JwtAuthenticatorTest {
     private final Properties tokens = new Properties();
     private String accountToken = "";
@@ -67,7 +67,7 @@ class JwtAuthenticatorTest {
         CalloutService service = new CalloutService(
                 SigningKey.ofServer(), ExchangeKey.create(), server -> {}, new FakeAuthService(), () -> now);
         return new JwtAuthenticator(
-                        accounts, new Admittance("", pinned, sentinel, Duration.ofSeconds(2)), service, () -> now)
+                        accounts, new OperatorSettings("", pinned, sentinel, Duration.ofSeconds(2)), service, () -> now)
                 .authenticate(authRequest)
                 .join();
     }
@@ -76,7 +76,7 @@ class JwtAuthenticatorTest {
         return new ClientDetails(address, 1, ConnectOptions.DEFAULT.software(), 1, "", "");
     }
 
-    /** The first time from the tokens' own on at which clocks in Tokyo show this. */
+    /** The first instant, from the JWTs' issue time on, at which the local time in Tokyo is the given one. */
     private long inTokyo(String time) {
         ZonedDateTime made = Instant.ofEpochSecond(Long.parseLong(token("now"))).atZone(ZoneId.of("Asia/Tokyo"));
         ZonedDateTime then = made.with(LocalTime.parse(time));
@@ -111,12 +111,12 @@ class JwtAuthenticatorTest {
         "untagged, VIOLATION",
         "greedy, VIOLATION"
     })
-    void othersAreRefused(String user, Refusal why) {
+    void invalidUsersAreRefused(String user, Refusal why) {
         assertThat(authenticate(user)).isEqualTo(new AuthResult.Refused(why));
     }
 
     @Test
-    void theConnectionMayMatter() {
+    void aJwtMayRestrictTheConnectionType() {
         assertThat(authenticate("websocket", token("websocket.sig"), ConnectionType.WEBSOCKET))
                 .isInstanceOf(AuthResult.Admitted.class);
     }
@@ -130,7 +130,7 @@ class JwtAuthenticatorTest {
         "localhost, false",
         "'', false"
     })
-    void aTokenMayHoldForSomeAddressesOnly(String address, boolean holds) {
+    void aJwtMayRestrictTheSourceAddresses(String address, boolean holds) {
         clientDetails = from(address);
 
         assertThat(authenticate("placed") instanceof AuthResult.Admitted).isEqualTo(holds);
@@ -138,14 +138,14 @@ class JwtAuthenticatorTest {
 
     @ParameterizedTest
     @CsvSource({"21:59:59, false", "22:00:01, true", "05:59:59, true", "06:00:00, false", "12:00:00, false"})
-    void aTokenMayHoldForSomeHoursOnly(String time, boolean holds) {
+    void aJwtMayRestrictTheConnectTimes(String time, boolean holds) {
         now = inTokyo(time);
 
         assertThat(authenticate("nightly") instanceof AuthResult.Admitted).isEqualTo(holds);
     }
 
     @Test
-    void whoComesInTimeHasToLeaveInTime() {
+    void aUserExpiresAtTheEndOfItsTimeWindow() {
         now = inTokyo("23:00:00");
 
         assertThat(admitted("nightly").bounds().expires())
@@ -154,7 +154,7 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void onlyABearerNeedNotSign() {
+    void onlyABearerJwtNeedsNoNonceSignature() {
         assertThat(authenticate("plain", "", ConnectionType.STANDARD)).isEqualTo(AuthResult.VIOLATION);
         assertThat(authenticate("plain", token("signed.sig"), ConnectionType.STANDARD))
                 .isEqualTo(AuthResult.VIOLATION);
@@ -162,18 +162,18 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void whoShowsNothingMayBeTheSentinel() {
+    void aClientWithoutAJwtUsesTheSentinel() {
         assertThat(authenticate("", "", ConnectionType.STANDARD)).isEqualTo(AuthResult.VIOLATION);
 
         sentinel = token("bearer.jwt");
 
         assertThat(authenticate("", "", ConnectionType.STANDARD)).isInstanceOf(AuthResult.Admitted.class);
-        assertThat(JwtAuthenticator.isForAnybody(sentinel)).isTrue();
-        assertThat(JwtAuthenticator.isForAnybody(token("plain.jwt"))).isFalse();
+        assertThat(JwtAuthenticator.mayBeBearer(sentinel)).isTrue();
+        assertThat(JwtAuthenticator.mayBeBearer(token("plain.jwt"))).isFalse();
     }
 
     @Test
-    void aNodeMayLetInOnlyTheUsersOfSomeAccounts() {
+    void aNodeMayAdmitOnlyTheUsersOfPinnedAccounts() {
         pinned = Set.of(token("shop"));
         assertThat(authenticate("plain")).isEqualTo(AuthResult.VIOLATION);
 
@@ -182,7 +182,7 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void aTokenBringsItsPermissionsAndLimits() {
+    void aJwtCarriesItsPermissionsAndLimits() {
         User user = admitted("limited");
 
         assertThat(user.publish().allow()).containsExactly("ok.>");
@@ -192,7 +192,7 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void aKeyMaySayWhatItsUsersMayDo() {
+    void aScopedSigningKeySetsItsUsersPermissions() {
         User user = admitted("scoped");
 
         assertThat(user.publish().allow()).containsExactlyInAnyOrder("out.scoped.>", "_INBOX.>");
@@ -200,7 +200,7 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void aTokenMayRunOut() {
+    void aJwtMayExpire() {
         assertThat(admitted("short").bounds().expires()).isBetween(now, now + 60);
 
         now += 60;
@@ -209,14 +209,14 @@ class JwtAuthenticatorTest {
     }
 
     @Test
-    void anAccountMayRevokeEverybody() {
+    void anAccountMayRevokeAllItsUsers() {
         accountToken = token("account.limited.jwt");
 
         assertThat(authenticate("plain")).isEqualTo(new AuthResult.Refused(Refusal.REVOKED));
     }
 
     @Test
-    void aChangedTokenIsNone() {
+    void aTamperedJwtIsRefused() {
         tokens.setProperty("plain.jwt", token("plain.jwt").replaceFirst("\\.ey", ".eyJ"));
 
         assertThat(authenticate("plain")).isEqualTo(AuthResult.VIOLATION);

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each claim that NATS' jwt library knows is enforced, refused, or said to restrict nothing: see {@code jwt/restrictions.txt}. */
+/**
+ * Each claim of the NATS jwt library is enforced, refused, or documented as restricting nothing: see {@code
+ * jwt/restrictions.txt}.
+ */
 class JwtClaimsTest {
     private static final String CALLOUT = "{'nats':{'authorization':{'auth_users':['$STRANGER']}}}";
     private static final String UNCHANGED = new JwtFixture(Map.of()).outcome();

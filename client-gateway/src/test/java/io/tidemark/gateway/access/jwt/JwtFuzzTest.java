@@ -17,7 +17,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Damaged tokens, and tokens that say strange things. */
+/** Fuzzes with corrupt JWTs and with JWTs that have unusual claims. */
 @Timeout(120)
 class JwtFuzzTest {
     private static final List<byte[]> CLAIMS = Fuzz.texts(
@@ -27,7 +27,7 @@ class JwtFuzzTest {
                     + "\"times_location\":\"Europe/Berlin\",\"allowed_connection_types\":[\"STANDARD\"]}");
 
     @Test
-    void aDamagedTokenIsNone() throws IOException {
+    void readingACorruptJwtDoesNotThrow() throws IOException {
         Properties tokens = new Properties();
         try (InputStream file = Files.newInputStream(Path.of("src", "test", "resources", "jwt", "tokens.properties"))) {
             tokens.load(file);
@@ -43,7 +43,7 @@ class JwtFuzzTest {
     }
 
     @Test
-    void whateverATokenSaysItsUserIsJudged() {
+    void arbitraryClaimsAlwaysGiveAnAuthResult() {
         Fuzz.damage(
                 1,
                 CLAIMS,

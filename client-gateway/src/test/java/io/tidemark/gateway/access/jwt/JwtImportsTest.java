@@ -6,7 +6,7 @@ import io.tidemark.gateway.access.Account;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.subject.AccountImports;
-import io.tidemark.gateway.subject.AccountImports.Way;
+import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.SubjectMappings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Joins accounts whose tokens NATS's own library has made. */
+/** Resolves imports between accounts whose JWTs were created by the NATS jwt library. */
 class JwtImportsTest {
     private final Properties tokens = new Properties();
     private AccountImports imports = AccountImports.NONE;
@@ -46,22 +46,22 @@ class JwtImportsTest {
                 new TrustedOperators(Set.of(token("operator")), Set.of()),
                 JwtResolver.of(Map.of(token("shop"), token("shop.jwt"), token("billing"), token("billing.jwt"))),
                 () -> now);
-        accounts.onSharing((account, changed) -> imports = account.equals(token("billing")) ? changed : imports);
+        accounts.onImportsChanged((account, changed) -> imports = account.equals(token("billing")) ? changed : imports);
         accounts.find(token("billing")).join();
-        return imports.imports().stream().map(Way::subject).toList();
+        return imports.imports().stream().map(ImportRoute::subject).toList();
     }
 
     @Test
-    void anActivationHoldsUntilItExpires() {
+    void anActivationIsValidUntilItExpires() {
         long made = Long.parseLong(token("now"));
 
         assertThat(importsAt(made)).contains("prices.>");
         assertThat(importsAt(made + 3601)).doesNotContain("prices.>");
     }
 
-    /** Were all accounts that are known joined each time, logins to many of them would take ever longer. */
+    /** If every change recomputed all loaded accounts, logins would get slower with each additional account. */
     @Test
-    void onlyAccountsWhoseImportsMayHaveChangedAreJoined() {
+    void onlyAccountsWhoseImportsMayHaveChangedAreRecomputed() {
         List<String> joined = new ArrayList<>();
         JwtAccounts accounts = new JwtAccounts(
                 new TrustedOperators(Set.of(token("operator")), Set.of()),
@@ -73,7 +73,7 @@ class JwtImportsTest {
                         token("billing"),
                         token("billing.jwt"))),
                 () -> Long.parseLong(token("now")));
-        accounts.onSharing((account, imports) -> joined.add(account));
+        accounts.onImportsChanged((account, imports) -> joined.add(account));
 
         accounts.find(token("account")).join();
         accounts.find(token("shop")).join();
@@ -88,7 +88,7 @@ class JwtImportsTest {
     }
 
     @Test
-    void anAccountMayGiveSubjectsOtherNames() {
+    void anAccountMayMapSubjects() {
         JsonObject nats = JsonObject.read("""
             {"mappings": {
               "a.*": [{"subject": "b.$1"}],
@@ -111,7 +111,7 @@ class JwtImportsTest {
     }
 
     @Test
-    void anAccountIsKnownWhileItsNewTokenCannotBeRead() {
+    void anAccountStaysLoadedWhileItsNewJwtCannotBeRead() {
         Map<String, CompletableFuture<Optional<String>>> found = new HashMap<>();
         found.put(token("account"), CompletableFuture.completedFuture(Optional.of(token("account.jwt"))));
         JwtAccounts accounts = new JwtAccounts(
@@ -131,7 +131,7 @@ class JwtImportsTest {
     }
 
     @Test
-    void anExportMayLeaveEachAccountItsOwnSubjects() {
+    void accountTokenPositionLimitsEachImporterToItsOwnSubjects() {
         assertThat(importsAt(Long.parseLong(token("now")))).contains("order").doesNotContain("foreign");
     }
 
@@ -146,7 +146,7 @@ class JwtImportsTest {
     }
 
     @Test
-    void aLimitThatTheTokenLeavesOutIsZero() {
+    void aLimitThatTheJwtOmitsIsZero() {
         JwtAccount account = new JwtAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "", false);
 
         assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0, 0));

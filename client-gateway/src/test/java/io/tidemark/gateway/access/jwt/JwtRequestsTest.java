@@ -74,7 +74,7 @@ class JwtRequestsTest {
     }
 
     @Test
-    void whatNoOperatorHasSignedIsRefused() {
+    void aJwtNotSignedByAnOperatorIsRefused() {
         assertThat(answer(node("1"), "$SYS.REQ.CLAIMS.UPDATE", token("plain.jwt")))
                 .contains("\"error\"");
         assertThat(answer(node("1"), "$SYS.REQ.ACCOUNT.../../x.CLAIMS.LOOKUP", ""))
@@ -101,7 +101,7 @@ class JwtRequestsTest {
     }
 
     @Test
-    void silenceAboutADeletedAccountMeansThatItIsGone() {
+    void aFailedLookupOfADeletedAccountCountsAsNotFound() {
         DirectoryJwtResolver cache = new DirectoryJwtResolver(directory, DirectoryJwtResolver.Bounds.NONE);
         JwtResolver silent = cache.withoutDeleted(any -> CompletableFuture.failedFuture(new TimeoutException()));
         cache.store(Jwt.parse(issuedAt(1)), issuedAt(1));
@@ -185,7 +185,7 @@ class JwtRequestsTest {
     }
 
     @Test
-    void aNodeTakesOverWhatItHasMissed() {
+    void aNodeStoresTheJwtsThatItMissed() {
         JwtRequests one = node("1");
         JwtRequests two = node("2");
         answer(one, "$SYS.REQ.CLAIMS.UPDATE", token("account.jwt"));

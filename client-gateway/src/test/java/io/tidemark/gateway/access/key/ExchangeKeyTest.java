@@ -6,7 +6,7 @@ import io.tidemark.storage.Bytes;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** The keys and the sealed message that are spelled out were made by the Go module nkeys. */
+/** The literal keys and the encrypted message were generated with the Go module nkeys. */
 class ExchangeKeyTest {
     private static final String SENDER = "XDGJOM2ND57PMQCPAEBMBGIY7LY6IJNLMQGEZI47VWETB236MZ2FMVFY";
     private static final ExchangeKey RECIPIENT = new ExchangeKey(
@@ -20,12 +20,12 @@ class ExchangeKeyTest {
             Bytes.utf8("{\"hello\":\"there\"} and so on, longer than one block of the cipher, which has 64 bytes");
 
     @Test
-    void whatGoHasSealedIsRead() {
+    void aMessageEncryptedByGoIsDecrypted() {
         assertThat(RECIPIENT.open(Bytes.wrap(SEALED), SENDER)).contains(MESSAGE);
     }
 
     @Test
-    void aMessageIsReadByItsRecipientAlone() {
+    void onlyTheRecipientCanDecryptAMessage() {
         ExchangeKey sender = ExchangeKey.create();
 
         Bytes sealed = sender.seal(MESSAGE, RECIPIENT.publicKey());
@@ -36,7 +36,7 @@ class ExchangeKeyTest {
     }
 
     @Test
-    void aChangedMessageIsNone() {
+    void aTamperedMessageIsRefused() {
         for (int i = 0; i < SEALED.length; i++) {
             byte[] changed = SEALED.clone();
             changed[i] ^= 1;

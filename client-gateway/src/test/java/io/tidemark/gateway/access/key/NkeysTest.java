@@ -30,7 +30,7 @@ class NkeysTest {
     }
 
     @Test
-    void theTextSaysWhatAKeyIsFor() {
+    void thePrefixGivesTheKindOfAKey() {
         assertThat(Nkeys.isUser(KEY)).isTrue();
         assertThat(Nkeys.isUser("A" + KEY.substring(1))).isFalse();
         assertThat(Nkeys.isUser(KEY.substring(0, 55) + "A")).isFalse();

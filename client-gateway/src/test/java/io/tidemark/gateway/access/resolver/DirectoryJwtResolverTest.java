@@ -20,7 +20,7 @@ class DirectoryJwtResolverTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, A1 A2 A3 A4", "2, 0, A1 A4", "0, 150, A1 A2 A4"})
-    void aCacheDropsItsOldestTokensButNoneThatIsInUse(int limit, int ttlSeconds, String left) throws IOException {
+    void aCacheEvictsItsOldestJwtsButNoneThatIsInUse(int limit, int ttlSeconds, String left) throws IOException {
         DirectoryJwtResolver cache = new DirectoryJwtResolver(
                 directory, new DirectoryJwtResolver.Bounds(limit, Duration.ofSeconds(ttlSeconds)));
         for (int minutes = 1; minutes <= 4; minutes++) {

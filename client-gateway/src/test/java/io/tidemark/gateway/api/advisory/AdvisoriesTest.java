@@ -15,7 +15,7 @@ class AdvisoriesTest {
     private final ApiFixture api = ApiFixture.standalone();
 
     @Test
-    void nothingIsBuiltWhereNobodyListens() {
+    void noAdvisoryIsBuiltWithoutASubscriber() {
         api.ask("STREAM.CREATE.S", "{\"name\":\"S\"}");
 
         assertThat(api.replies.takePublished()).isEmpty();
@@ -37,7 +37,7 @@ class AdvisoriesTest {
     }
 
     @Test
-    void readsOfMessagesAreAuditedOnlyWhereTheyFail() {
+    void messageReadsAreAuditedOnlyIfTheyFail() {
         api.ask("STREAM.CREATE.S", "{\"name\":\"S\"}");
         api.streams.store("S", "S", "", "one");
         api.replies.listenTo("$JS.EVENT.ADVISORY.API");
@@ -50,7 +50,7 @@ class AdvisoriesTest {
     }
 
     @Test
-    void streamsComeAndGo() {
+    void streamLifecycleEventsArePublished() {
         api.replies.listenTo("$JS.EVENT.ADVISORY.STREAM.CREATED.S");
         api.replies.listenTo("$JS.EVENT.ADVISORY.STREAM.UPDATED.S");
         api.replies.listenTo("$JS.EVENT.ADVISORY.STREAM.DELETED.S");
@@ -65,7 +65,7 @@ class AdvisoriesTest {
     }
 
     @Test
-    void consumersComeAndGoWithTheirStream() {
+    void consumerLifecycleEventsIncludeDeletionWithTheStream() {
         api.replies.listenTo("$JS.EVENT.ADVISORY.CONSUMER.CREATED.S.c");
         api.replies.listenTo("$JS.EVENT.ADVISORY.CONSUMER.DELETED.S.c");
 

@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Test;
 final class ResourceAdvisoriesTest {
     private final ApiFixture api = ApiFixture.standalone();
     private final RequestLimit limit = new RequestLimit(1);
-    private final ResourceAdvisories news = new ResourceAdvisories(api.router.advisories(), "$SYS", () -> true, limit);
+    private final ResourceAdvisories flushSignal =
+            new ResourceAdvisories(api.router.advisories(), "$SYS", () -> true, limit);
 
     @Test
-    void aFullDiskIsToldOfOnce() {
+    void aFullDiskIsReportedOnce() {
         api.replies.listenTo("$JS.EVENT.ADVISORY.SERVER.OUT_OF_STORAGE");
 
         assertThat(told())
@@ -33,7 +34,7 @@ final class ResourceAdvisoriesTest {
     }
 
     @Test
-    void requestsBeyondTheLimitAreRefusedAndToldOf() {
+    void requestsBeyondTheLimitAreRefusedAndReported() {
         api.replies.listenTo("$JS.EVENT.ADVISORY.API.LIMIT_REACHED");
         api.ask("STREAM.CREATE.S", "{\"name\":\"S\"}");
         CompletableFuture<StreamResponse> slow = new CompletableFuture<>();
@@ -66,8 +67,8 @@ final class ResourceAdvisoriesTest {
     }
 
     private List<String> told() {
-        news.tick();
-        news.tick();
+        flushSignal.tick();
+        flushSignal.tick();
         return api.replies.takePublished().stream()
                 .map(RecordingReplies.Sent::text)
                 .toList();

@@ -8,7 +8,7 @@ final class BackupThrottleTest {
     private static final long MILLI = 1_000_000;
 
     @Test
-    void aBackupRestsOnlyWhileItsStreamIsBusy() {
+    void aBackupPausesOnlyWhileItsStreamIsBusy() {
         BackupThrottle pace = new BackupThrottle(2, 100, 0);
 
         assertThat(pace.restNanos(101, 0, 10 * MILLI)).isZero();

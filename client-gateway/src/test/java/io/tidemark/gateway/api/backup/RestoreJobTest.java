@@ -59,9 +59,9 @@ class RestoreJobTest {
         return begun.find() ? begun.group(1) : answer;
     }
 
-    /** The client sends the next chunk when it has the answer to the last one. */
+    /** The client sends the next chunk only after the response to the previous one. */
     @Test
-    void whoSentTheChunkThatCantBeKeptHearsWhy() throws Exception {
+    void aChunkThatCantBeStoredGetsAnErrorResponse() throws Exception {
         ApiRouter router = router();
         String chunks = begin(router, "S");
         send(router, chunks, "a chunk");
@@ -109,7 +109,7 @@ class RestoreJobTest {
         }
     }
 
-    /** Keeps what the API answers, on any thread. */
+    /** Records the API's responses. Thread-safe. */
     private final class Answers implements ApiReplies {
         @Override
         public void reply(String account, String replySubject, Bytes headers, Bytes payload) {
@@ -127,7 +127,7 @@ class RestoreJobTest {
         }
 
         @Override
-        public boolean isNamed(String account, String subject) {
+        public boolean hasExactSubscription(String account, String subject) {
             return false;
         }
 

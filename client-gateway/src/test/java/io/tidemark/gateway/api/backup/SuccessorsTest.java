@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What was meant for a stream or a consumer never reaches the next one of that name. */
+/** An operation meant for one stream or consumer never affects a later one with the same name. */
 class SuccessorsTest {
     private static final String STREAM = "{\"name\":\"S\",\"subjects\":[\"s\"]}";
     private static final String RESTORED = "{\"config\":{\"name\":\"S\",\"subjects\":[\"restored\"]}}";

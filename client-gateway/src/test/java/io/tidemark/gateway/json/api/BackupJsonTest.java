@@ -27,7 +27,7 @@ final class BackupJsonTest {
     }
 
     @Test
-    void aConsumerIsNoFurtherThanItsBackup() {
+    void aConsumersAckFloorIsCappedAtTheBackupsLastSequence() {
         ConsumerStatus ahead = new ConsumerStatus(
                 "id", ConsumerConfigRequest.EMPTY, 0, 9, 9, 0, 9, 9, 0, 0, 0, 0, 0, false, StreamResponse.Pin.NONE);
 

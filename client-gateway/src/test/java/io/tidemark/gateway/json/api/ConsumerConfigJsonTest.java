@@ -36,7 +36,7 @@ class ConsumerConfigJsonTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("creates")
-    void consumerIsJudgedAsNatsServerDoes(String config, String expected) {
+    void consumerIsValidatedAsNatsServerDoes(String config, String expected) {
         assertThat(RequestTable.outcome(create(config, STREAM, ServerLimits.NONE)))
                 .isEqualTo(expected);
     }
@@ -55,7 +55,7 @@ class ConsumerConfigJsonTest {
             {"deliver_subject":"x"}                                      | 400/10082 consumer requires ack policy for max ack pending
             {"max_ack_pending":-1}                                       | ok
             """)
-    void limitsOfServerAndStreamHold(String config, String expected) {
+    void limitsOfServerAndStreamAreEnforced(String config, String expected) {
         assertThat(RequestTable.outcome(create(config, CAPPED, TIGHT))).isEqualTo(expected);
     }
 
@@ -79,7 +79,7 @@ class ConsumerConfigJsonTest {
     }
 
     @Test
-    void whatIsLeftOutGetsNatsServersDefaults() {
+    void omittedFieldsGetNatsServersDefaults() {
         ConsumerConfig config = RequestTable.accepted(
                 create("{\"durable_name\":\"c\",\"ack_policy\":\"explicit\"}", STREAM, ServerLimits.NONE));
 
@@ -113,7 +113,7 @@ class ConsumerConfigJsonTest {
     }
 
     @Test
-    void drawnNameIsNotShownInTheConfigAndTheConsumerIsEphemeral() {
+    void generatedNameIsNotShownInTheConfigAndTheConsumerIsEphemeral() {
         ConsumerConfig config = RequestTable.accepted(create("{}", STREAM, ServerLimits.NONE));
 
         assertThat(config.name()).isEqualTo("drawn");
@@ -145,7 +145,7 @@ class ConsumerConfigJsonTest {
             {"ack_policy":"all","deliver_policy":"new","mem_storage":true}                | deliver policy can not be updated
             {"ack_policy":"explicit","direct":true,"deliver_subject":"q"}                 | direct can not be updated
             """)
-    void updateIsJudgedAgainstWhatIsThere(String after, String expected) {
+    void updateIsValidatedAgainstTheCurrentConfig(String after, String expected) {
         ConsumerConfig before =
                 RequestTable.accepted(create("{\"ack_policy\":\"explicit\"}", STREAM, ServerLimits.NONE));
         ConsumerConfig changed = RequestTable.accepted(create(after, STREAM, ServerLimits.NONE));

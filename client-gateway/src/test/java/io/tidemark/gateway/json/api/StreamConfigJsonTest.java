@@ -28,7 +28,7 @@ class StreamConfigJsonTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("creates")
-    void newStreamIsJudgedAsNatsServerDoes(String body, String expected) {
+    void newStreamIsValidatedAsNatsServerDoes(String body, String expected) {
         assertThat(RequestTable.outcome(create(body, ServerLimits.NONE))).isEqualTo(expected);
     }
 
@@ -40,7 +40,7 @@ class StreamConfigJsonTest {
     }
 
     @Test
-    void whatIsLeftOutGetsNatsServersDefaultsAndIsShownInItsOrder() {
+    void omittedFieldsGetNatsServersDefaultsAndAreShownInItsOrder() {
         StreamConfig config = RequestTable.accepted(create("{\"name\":\"A\"}", ServerLimits.NONE));
 
         String shown = RequestTable.text(Json.object(json -> StreamConfigJson.write(json, config)));
@@ -79,7 +79,7 @@ class StreamConfigJsonTest {
     }
 
     @Test
-    void serversMetadataIsItsOwn() {
+    void clientsCannotSetTheServersMetadata() {
         StreamConfig config = RequestTable.accepted(create(
                 "{\"name\":\"A\",\"metadata\":{\"_nats.ver\":\"1\",\"_nats.req.level\":\"9\",\"_nats.x\":\"y\"}}",
                 ServerLimits.NONE));
@@ -103,7 +103,7 @@ class StreamConfigJsonTest {
         {"name":"B","duplicate_window":61000000000}            | 500/10052 duplicates window can not be larger then server limit of 1m0s
         {"name":"B","pedantic":true,"max_bytes":900}           | 400/10157 pedantic mode: duplicate window limits are higher than current limits
         """)
-    void limitsOfServerAndAccountHold(String body, String expected) {
+    void limitsOfServerAndAccountAreEnforced(String body, String expected) {
         assertThat(RequestTable.outcome(create(body, TIGHT))).isEqualTo(expected);
     }
 
@@ -129,14 +129,14 @@ class StreamConfigJsonTest {
         {}                        | {"num_replicas":3}                               | ok
         {}                        | {"sealed":true}                                  | ok
         """)
-    void updateIsJudgedAgainstWhatIsThere(String before, String after, String expected) {
+    void updateIsValidatedAgainstTheCurrentConfig(String before, String after, String expected) {
         Optional<Rejected> problem = StreamConfigRules.checkUpdate(update(before), update(after));
 
         assertThat(problem.map(Rejected::description).orElse("ok")).isEqualTo(expected);
     }
 
     @Test
-    void sealingRewritesFiveFieldsAndStays() {
+    void sealingRewritesFiveFieldsAndIsPermanent() {
         StreamConfig sealed =
                 StreamConfigRules.stored(update("{\"sealed\":true,\"max_age\":1000000000,\"allow_rollup_hdrs\":true}"));
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CloseReasonTest {
     @ParameterizedTest
     @EnumSource(ProtocolError.class)
-    void eachProtocolErrorHasOne(ProtocolError error) {
+    void eachProtocolErrorHasACloseReason(ProtocolError error) {
         assertThat(CloseReason.of(error.reason()).text()).isEqualTo(error.reason());
     }
 }

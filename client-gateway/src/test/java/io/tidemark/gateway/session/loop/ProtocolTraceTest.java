@@ -19,7 +19,7 @@ class ProtocolTraceTest {
     }
 
     @Test
-    void whatServersSayIsShown() {
+    void serverToServerOperationsAreShown() {
         assertThat(ProtocolTrace.line(new ClientOp.Interest("orders.*", "", 1))).isEqualTo("LS+ orders.*");
         assertThat(ProtocolTrace.line(new ClientOp.Interest("jobs", "workers", 3)))
                 .isEqualTo("LS+ jobs workers 3");
@@ -29,7 +29,7 @@ class ProtocolTraceTest {
     }
 
     @Test
-    void aLineStaysOne() {
+    void lineBreaksAndQuotesAreEscaped() {
         assertThat(ProtocolTrace.quoted("a\r\n[INF] \"b\"\u00e9")).isEqualTo("\"a\\r\\n[INF] \\\"b\\\"\\xe9\"");
     }
 }

@@ -17,16 +17,16 @@ class SubscriptionCleanupTest {
     private final SubjectRouter router =
             new SubjectRouter(new StreamSubjects(), new HeapBudget(1 << 30).subscriptions(), bound -> 0);
     private final Queue<Runnable> timers = new ArrayDeque<>();
-    private final SubscriptionCleanup departures = new SubscriptionCleanup(new TimersOnly(), router);
+    private final SubscriptionCleanup subscriptionCleanup = new SubscriptionCleanup(new TimersOnly(), router);
 
     @Test
-    void manyConnectionsThatEndAtOnceShareOneTurn() {
+    void connectionsThatCloseTogetherShareOneRemovalBudget() {
         for (int client = 0; client < 25; client++) {
             List<Subscription> all = IntStream.range(0, 100)
                     .mapToObj(i -> new Subscription((one, message) -> false, "s." + i, "", "1", false))
                     .toList();
             all.forEach(one -> router.subscribe("A", one));
-            departures.add("A", all);
+            subscriptionCleanup.add("A", all);
         }
         assertThat(router.subscriptionCount()).isEqualTo(2500 - SubscriptionCleanup.REMOVED_AT_ONCE);
 

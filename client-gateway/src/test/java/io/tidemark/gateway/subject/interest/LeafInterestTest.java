@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Two leafs of one cluster and one of another. */
+/** Tests leaf interest with two leafs from one cluster and one from another. */
 class LeafInterestTest {
     private static final Message MESSAGE = new Message("jobs", "", Bytes.EMPTY, Bytes.EMPTY);
 
@@ -27,7 +27,7 @@ class LeafInterestTest {
     private final Edge east2 = new Edge("east");
     private final Edge west = new Edge("west");
 
-    /** Remembers what was sent there. */
+    /** A leaf that records what is sent to it. */
     private static final class Edge implements Leaf {
         private final String origin;
         private final List<List<String>> sent = new ArrayList<>();
@@ -49,7 +49,7 @@ class LeafInterestTest {
     }
 
     private void subscribe(Edge leaf, String queue, int count) {
-        router.interestBehind(leaf, "A", "jobs", queue, count);
+        router.leafInterest(leaf, "A", "jobs", queue, count);
     }
 
     @Test
@@ -65,7 +65,7 @@ class LeafInterestTest {
     }
 
     @Test
-    void membersHereGoBeforeThoseBehindLeafs() {
+    void localQueueMembersArePreferredToThoseOnLeafs() {
         subscribe(east1, "q", 100);
         List<Message> taken = new ArrayList<>();
         router.subscribe("A", new Subscription(new InternalSubscriber(router, taken::add), "jobs", "q", "1", false));
@@ -90,7 +90,7 @@ class LeafInterestTest {
     }
 
     @Test
-    void aLeafIsToldWhatOthersListenTo() throws Exception {
+    void aLeafIsSentTheInterestOfOthers() throws Exception {
         InterestView seen = router.interestOf("A", "east");
         Set<String> changed = new HashSet<>();
         try (AutoCloseable watch = seen.watch((subject, queue) -> changed.add(subject + " " + queue))) {

@@ -133,14 +133,14 @@ class SubjectTreeModelTest {
         }
     }
 
-    /** Copying them all for each change would take minutes. */
+    /** Copying all entries on each change would take minutes. */
     @Test
     @Timeout(30)
-    void veryManyComeAndGoUnderOneSubject() {
+    void veryManyEntriesAreAddedAndRemovedUnderOneSubject() {
         SubjectTree<Integer> tree = new SubjectTree<>();
         int count = 500_000;
-        IntStream.range(0, count).forEach(value -> tree.join("a.*", value));
-        assertThat(IntStream.range(0, count - 2).allMatch(value -> tree.leave("a.*", value)))
+        IntStream.range(0, count).forEach(value -> tree.addMember("a.*", value));
+        assertThat(IntStream.range(0, count - 2).allMatch(value -> tree.removeMember("a.*", value)))
                 .isTrue();
 
         List<Integer> found = new ArrayList<>();
@@ -148,9 +148,9 @@ class SubjectTreeModelTest {
         assertThat(found).containsExactlyInAnyOrder(count - 2, count - 1);
         assertThat(tree.holds("a.*")).isTrue();
         assertThat(tree.anyAt("a.*", value -> value == count - 1)).isTrue();
-        assertThat(tree.leave("a.*", 0)).isFalse();
+        assertThat(tree.removeMember("a.*", 0)).isFalse();
 
-        found.forEach(value -> tree.leave("a.*", value));
+        found.forEach(value -> tree.removeMember("a.*", value));
         assertThat(tree.holds("a.*")).isFalse();
         assertThat(tree.size()).isZero();
     }

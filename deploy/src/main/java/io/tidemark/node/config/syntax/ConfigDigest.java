@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The digest by which nats-server names a configuration: the same for all files that say the same. */
+/** The digest by which nats-server identifies a configuration. Files with the same values have the same digest. */
 final class ConfigDigest {
     private ConfigDigest() {}
 
@@ -63,7 +63,7 @@ final class ConfigDigest {
         }
     }
 
-    /** As JSON has it elsewhere: 2.0 is 2. */
+    /** Formats as nats-server's JSON does: 2.0 is written as 2. */
     private static String shortest(double number) {
         return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
     }

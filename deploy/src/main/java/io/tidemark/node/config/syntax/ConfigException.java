@@ -7,7 +7,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The configuration can't be used. The message is what a user reads, several lines where several things are wrong. */
+/**
+ * The configuration is invalid. The message is shown to the user, and has several lines if there are several errors.
+ */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -16,9 +18,9 @@ public final class ConfigException extends RuntimeException {
     }
 
     /**
-     * A file can't be opened, in nats-server's words.
+     * The error for a file that can't be opened, worded as in nats-server.
      *
-     * @param beginning of the message, before {@code open PATH: why}
+     * @param beginning the start of the message, before {@code open PATH: why}
      */
     public static ConfigException opening(String beginning, Path path, IOException failed) {
         return new ConfigException(beginning + "open " + path + ": " + reason(failed));

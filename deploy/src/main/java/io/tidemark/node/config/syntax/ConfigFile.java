@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration file's grammar: maps, arrays, numbers with size suffixes, variables, includes. Knows no keys.
- * The format is nats-server's, with its error messages.
+ * Parses a configuration file: maps, arrays, numbers with size suffixes, variables and includes. It knows no keys. The
+ * format and the error messages are nats-server's.
  */
 public final class ConfigFile {
     private static final Pattern NUMBER = Pattern.compile("(-?[0-9]+)([a-zA-Z]*)");
@@ -44,7 +44,7 @@ public final class ConfigFile {
     private final Deque<Map<String, Entry>> scopes;
     private final Set<String> referenced;
     private final Set<String> resolving = new HashSet<>();
-    /** How many blocks, arrays and files this place is in. */
+    /** The current nesting depth of blocks, arrays and included files. */
     private int depth;
 
     private ConfigFile(
@@ -63,14 +63,14 @@ public final class ConfigFile {
     }
 
     /**
-     * What a file says.
+     * A parsed file.
      *
-     * @param referenced keys that were used as variables: they may be unknown
-     * @param digest {@code sha256:…} of the values, layout and comments aside
+     * @param referenced keys that were used as variables, and so needn't be known keys
+     * @param digest {@code sha256:…} of the values, independent of layout and comments
      */
     public record Parsed(MapValue root, Set<String> referenced, String digest) {}
 
-    /** A variable whose value needs itself. */
+    /** Thrown if a variable refers to itself, directly or indirectly. */
     private static final class VariableCycle extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -79,7 +79,7 @@ public final class ConfigFile {
         }
     }
 
-    /** Throws {@link ConfigException} with the message that a user reads. */
+    /** Throws {@link ConfigException} with a message for the user. */
     public static Parsed read(Path path, Function<String, @Nullable String> environment) {
         String text;
         try {
@@ -300,7 +300,10 @@ public final class ConfigFile {
         }
     }
 
-    /** The whole text as one value: what isn't written like one is a text as it stands, as secrets often are. */
+    /**
+     * Parses the whole text as one value. Text that isn't a single valid value, as is common for secrets, is taken as a
+     * literal string.
+     */
     private ConfigValue onlyValue() {
         in.skipBlanks();
         ConfigValue value;
@@ -312,7 +315,7 @@ public final class ConfigFile {
         return in.isRestBlank() ? value : new TextValue(in.text());
     }
 
-    /** 1 for no suffix, 0 for a word that is none. */
+    /** The multiplier of a size suffix: 1 if the suffix is empty, 0 if it is invalid. */
     private static long scale(String suffix) {
         if (suffix.isEmpty()) {
             return 1;
@@ -337,7 +340,7 @@ public final class ConfigFile {
         return result;
     }
 
-    /** Pairs end by a line end, a comma, a semicolon, the map's end or the file's. */
+    /** A pair is terminated by a newline, a comma, a semicolon, the end of the map or the end of the file. */
     private void endOfPair() {
         in.skipBlanks();
         in.skipComment();

@@ -3,8 +3,8 @@ package io.tidemark.node.config.syntax;
 import io.tidemark.node.config.syntax.ConfigValue.Place;
 
 /**
- * The characters of a configuration's text, one word after the other: keys, bare and quoted texts, blocks, and what stands
- * between them. Knows where it is, for error messages.
+ * Scans configuration text for keys, bare and quoted strings, block strings and separators. Tracks its position for
+ * error messages.
  */
 final class ConfigScanner {
     private final String file;
@@ -13,7 +13,7 @@ final class ConfigScanner {
     private int line = 1;
     private int lineStart;
 
-    /** {@code file} is named in messages. */
+    /** {@code file} is the name used in error messages. */
     ConfigScanner(String file, String text) {
         this.file = file;
         this.text = text;
@@ -31,17 +31,17 @@ final class ConfigScanner {
         return line;
     }
 
-    /** Goes past the next character. */
+    /** Skips the next character. */
     void skip() {
         at++;
     }
 
-    /** True where nothing but white space follows. */
+    /** True if only white space remains. */
     boolean isRestBlank() {
         return text.substring(at).isBlank();
     }
 
-    /** A key without quotes: up to a blank, or what separates it from its value. */
+    /** An unquoted key, up to white space, {@code =} or {@code :}. */
     String bareKey() {
         int start = at;
         while (at < text.length() && !isBlank(peek()) && peek() != '=' && peek() != ':') {
@@ -50,7 +50,7 @@ final class ConfigScanner {
         return text.substring(start, at);
     }
 
-    /** A value without quotes, up to a blank or what ends a value here. */
+    /** An unquoted value, up to white space or a value terminator. */
     String bareWord(boolean inArray) {
         int start = at;
         while (at < text.length()) {
@@ -63,7 +63,7 @@ final class ConfigScanner {
         return text.substring(start, at);
     }
 
-    /** What stands between the quotes that begin here. */
+    /** The contents of the quoted string that starts here. */
     String quotedText() {
         char quote = peek();
         at++;
@@ -108,7 +108,7 @@ final class ConfigScanner {
         };
     }
 
-    /** The lines from the opening bracket here to a line that holds only the closing one. */
+    /** A block string: the lines between the opening parenthesis here and a line with only the closing one. */
     String block() {
         int start = text.indexOf('\n', at);
         int end = start;
@@ -165,7 +165,7 @@ final class ConfigScanner {
         return false;
     }
 
-    /** No-break spaces too: text copied from web pages has them. */
+    /** Includes no-break spaces, which occur in text copied from web pages. */
     private static boolean isBlank(char c) {
         return Character.isWhitespace(c) || Character.isSpaceChar(c);
     }
@@ -195,7 +195,7 @@ final class ConfigScanner {
         return new ConfigException("Parse error on line " + line + ": '" + what + "'");
     }
 
-    /** The value itself, where all its bytes were UTF-8. */
+    /** Returns the value; throws a parse error if it contains invalid UTF-8. */
     String checked(String value) {
         int foreign = ConfigText.foreignByte(value);
         if (foreign >= 0) {

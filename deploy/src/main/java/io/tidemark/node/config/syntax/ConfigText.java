@@ -7,11 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A configuration file's text, however an editor saved it: with a byte order mark, in UTF-16 with one, with any line ends.
- * Bytes that aren't UTF-8 are kept as marks: harmless in a comment, named where a value holds them.
+ * Decodes a configuration file however an editor saved it: UTF-8 with or without a byte order mark, UTF-16 with one,
+ * and any line endings. Invalid UTF-8 bytes are kept as marker characters, which are harmless in a comment and reported
+ * in a value.
  */
 final class ConfigText {
-    /** The mark of byte 0x80; no valid text holds these halves of surrogate pairs alone. */
+    /** The marker for byte 0x80. Markers are unpaired low surrogates, which never occur in valid text. */
     private static final char FIRST_MARK = '\udc80';
 
     private ConfigText() {}
@@ -55,7 +56,7 @@ final class ConfigText {
         return out.flip().toString();
     }
 
-    /** The first byte of the text that isn't UTF-8, -1 for none. */
+    /** The first invalid UTF-8 byte in the text; -1 if there is none. */
     static int foreignByte(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

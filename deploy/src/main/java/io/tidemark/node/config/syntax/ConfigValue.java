@@ -3,13 +3,13 @@ package io.tidemark.node.config.syntax;
 import java.util.List;
 import java.util.Map;
 
-/** A value of the configuration file, with where it stands. */
+/** A value in the configuration file. Map entries carry their position. */
 public sealed interface ConfigValue {
     /**
-     * Where a key or a value stands.
+     * The position of a key or a value.
      *
-     * @param line counted from 1; 0 for what isn't in a file, such as a flag
-     * @param column counted from 0 on line 1, from 1 on later lines, as nats-server does
+     * @param line counted from 1; 0 for a value that isn't from a file, such as a flag
+     * @param column counted from 0 on line 1 and from 1 on later lines, as nats-server does
      */
     record Place(String file, int line, int column) {
         @Override

@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** How much accounts may store, with the streams of two nodes: S and T are here, FAR is elsewhere. */
+/** Tests account storage limits with streams on two nodes: S and T are local, FAR is on the other node. */
 class AccountUsageTest {
-    /** What a message of 70 bytes to {@code s} counts. */
+    /** The stored size of a 70-byte message to {@code s}. */
     private static final long SIZE = 101;
 
     private static final int S = 1;
@@ -70,7 +70,7 @@ class AccountUsageTest {
     }
 
     @Test
-    void whatIsInFlightCountsUntilItIsStoredOrWasRefused() {
+    void messagesInFlightCountUntilTheyAreStoredOrRefused() {
         all = file(2 * SIZE);
         Claim first = Objects.requireNonNull(stores.claim(S, messages(2)));
 
@@ -81,7 +81,7 @@ class AccountUsageTest {
     }
 
     @Test
-    void whatWasRemovedElsewhereMakesRoomWithinASecond() {
+    void removalsOnAnotherNodeMakeRoomWithinASecond() {
         all = file(2 * SIZE);
         there.put(FAR, 2 * SIZE);
         assertThat(claim(S, 1)).isZero();
@@ -93,7 +93,7 @@ class AccountUsageTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerStillHoldsWhatItHeld() {
+    void anUnresponsiveNodeKeepsItsLastKnownUsage() {
         all = file(3 * SIZE);
         there.put(FAR, 2 * SIZE);
         assertThat(claim(S, 2)).isOne();
@@ -106,7 +106,7 @@ class AccountUsageTest {
     }
 
     @Test
-    void nobodyIsAskedWhereAllStreamsAreHere() {
+    void noNodeIsQueriedIfAllStreamsAreLocal() {
         all = file(2 * SIZE);
         image = Assignments.image(Assignments.stream(S, 1), Assignments.stream(T, 3));
 
@@ -169,7 +169,7 @@ class AccountUsageTest {
     }
 
     @Test
-    void anAccountThatCantBeLookedUpGoesOnStoring() {
+    void anAccountThatCantBeLookedUpKeepsStoring() {
         isEnabled = false;
         isKnown = false;
 
@@ -187,7 +187,7 @@ class AccountUsageTest {
                 .isEqualTo(3);
     }
 
-    /** For how many of the messages there is room; they are stored. */
+    /** Claims and stores as many of the messages as fit, and returns their number. */
     private int claim(int stream, int count) {
         Claim claim = Objects.requireNonNull(stores.claim(stream, messages(count)));
         here.merge(stream, claim.count() * SIZE, Long::sum);

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What n1 of three nodes tells of leaders: streams 1 and 2, where stream 2 is on n1 alone. */
+/** Tests the leader advisories that n1, one of three nodes, publishes for streams 1 and 2. Stream 2 is only on n1. */
 class LeaderChangeWatcherTest {
     private static final Leadership LEADING = new Leadership(Leadership.Role.LEADER, 3, Assignments.peer(1));
 
@@ -27,7 +27,7 @@ class LeaderChangeWatcherTest {
     private final Set<PeerId> alive = new HashSet<>(Set.of(Assignments.peer(2), Assignments.peer(3)));
     private long now;
     private boolean isFailing;
-    private final LeaderChangeWatcher news = new LeaderChangeWatcher(
+    private final LeaderChangeWatcher flushSignal = new LeaderChangeWatcher(
             Assignments.peer(1),
             group -> {
                 if (isFailing) {
@@ -41,70 +41,70 @@ class LeaderChangeWatcherTest {
     private final StreamAssignment one = Assignments.stream(1, 3);
 
     @Test
-    void theElectedNodeTellsBothAccountsOnce() {
-        news.update(Assignments.image(one, Assignments.stream(2, 1)));
-        news.leads(1, true);
-        news.leads(2, true);
+    void theElectedNodePublishesOnceInBothAccounts() {
+        flushSignal.update(Assignments.image(one, Assignments.stream(2, 1)));
+        flushSignal.leads(1, true);
+        flushSignal.leads(2, true);
 
         assertThat(told).containsExactly("A STREAM.LEADER_ELECTED.N1", "SYS STREAM.LEADER_ELECTED.N1 account=A");
     }
 
     @Test
-    void aNewConsumerHasALeaderToo() {
-        news.leads(1, true);
-        news.update(Assignments.image(one));
+    void aNewConsumersLeaderIsAnnounced() {
+        flushSignal.leads(1, true);
+        flushSignal.update(Assignments.image(one));
         told.clear();
 
-        news.update(Assignments.image(Assignments.with(one, "c")));
-        news.update(Assignments.image(Assignments.with(one, "c"), Assignments.stream(2, 1)));
+        flushSignal.update(Assignments.image(Assignments.with(one, "c")));
+        flushSignal.update(Assignments.image(Assignments.with(one, "c"), Assignments.stream(2, 1)));
 
         assertThat(told)
                 .containsExactly("A CONSUMER.LEADER_ELECTED.N1.c", "SYS CONSUMER.LEADER_ELECTED.N1.c account=A");
         told.clear();
-        news.leads(1, false);
-        news.update(Assignments.image(Assignments.with(one, "d")));
+        flushSignal.leads(1, false);
+        flushSignal.update(Assignments.image(Assignments.with(one, "d")));
         assertThat(told).isEmpty();
     }
 
     @Test
-    void aLostMajorityIsToldOfAgainAndAgain() {
-        news.update(Assignments.image(one));
+    void aLostQuorumIsAnnouncedRepeatedly() {
+        flushSignal.update(Assignments.image(one));
         alive.clear();
-        news.tick();
+        flushSignal.tick();
         assertThat(told).isEmpty();
 
         for (int i = 0; i < 2; i++) {
             now += Duration.ofSeconds(10).toNanos();
-            news.tick();
+            flushSignal.tick();
             assertThat(told).containsExactly("A STREAM.QUORUM_LOST.N1", "SYS STREAM.QUORUM_LOST.N1 account=A");
             told.clear();
         }
         alive.add(Assignments.peer(2));
         now += Duration.ofSeconds(10).toNanos();
-        news.tick();
+        flushSignal.tick();
         assertThat(told).isEmpty();
     }
 
     @Test
-    void aGroupThatCannotBeAskedEndsNoTimer() {
-        news.update(Assignments.image(one));
+    void aFailedGroupLookupDoesNotStopTheTimer() {
+        flushSignal.update(Assignments.image(one));
         alive.clear();
-        news.tick();
+        flushSignal.tick();
         now += Duration.ofSeconds(10).toNanos();
         isFailing = true;
-        news.tick();
+        flushSignal.tick();
         assertThat(told).isEmpty();
 
         isFailing = false;
         now += Duration.ofSeconds(10).toNanos();
-        news.tick();
+        flushSignal.tick();
         assertThat(told).hasSize(2);
     }
 
     @Test
-    void eachTermOfTheMetaGroupsLeaderIsToldOfOnce() {
-        news.metaLed(status());
-        news.metaLed(status());
+    void theMetaLeaderIsAnnouncedOncePerTerm() {
+        flushSignal.metaLed(status());
+        flushSignal.metaLed(status());
 
         assertThat(told).containsExactly("SYS DOMAIN.LEADER_ELECTED");
     }
@@ -118,7 +118,7 @@ class LeaderChangeWatcherTest {
         return new GroupStatus(LEADING, 1, 1, 1, members);
     }
 
-    /** Somebody listens to everything. */
+    /** Reports a subscriber for every subject. */
     private final class Listeners implements ApiReplies {
         @Override
         public void reply(String account, String replySubject, Bytes headers, Bytes payload) {
@@ -136,7 +136,7 @@ class LeaderChangeWatcherTest {
         }
 
         @Override
-        public boolean isNamed(String account, String subject) {
+        public boolean hasExactSubscription(String account, String subject) {
             return false;
         }
 

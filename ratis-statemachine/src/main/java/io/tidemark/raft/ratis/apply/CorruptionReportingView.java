@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A view whose reader isn't alone in learning that the content is damaged: the member is told, too. */
+/** A view that reports corruption to the group member as well as throwing it to the reader. */
 public final class CorruptionReportingView implements View {
     private final View view;
     private final Consumer<CorruptException> damaged;
@@ -78,7 +78,7 @@ public final class CorruptionReportingView implements View {
         }
     }
 
-    /** Keys and values are read by the move. */
+    /** Only {@code next()} is checked, because it reads both the key and the value. */
     private record WatchedCursor(Cursor cursor, Consumer<CorruptException> damaged) implements Cursor {
         @Override
         public boolean next() {

@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a log entry: protobuf's {@link Entry}, written and read without copying its commands twice. */
+/** Encodes and decodes a log entry as the protobuf message {@link Entry}, avoiding an extra copy of its commands. */
 public final class EntryCodec {
     /** A log entry's header and its commands' bytes. */
     record Decoded(EntryHeader header, List<Bytes> commands) {}
@@ -42,12 +42,12 @@ public final class EntryCodec {
         return target;
     }
 
-    /** What a command of so many bytes adds to an entry. */
+    /** The number of bytes that a command of the given size adds to an entry. */
     public static int sizeOf(int commandBytes) {
         return 1 + CodedOutputStream.computeUInt32SizeNoTag(commandBytes) + commandBytes;
     }
 
-    /** The commands share the array. */
+    /** The decoded commands share the source array. */
     static Decoded decode(byte[] source) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(source);
         EntryHeader header = EntryHeader.getDefaultInstance();

@@ -49,16 +49,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Between Ratis and the group's state machine: one batch per entry, with the applied position in it. Applies on Ratis'
- * updater thread and is done when it returns, so whatever Ratis says about the entry afterwards holds for its effects.
+ * Adapts the group's state machine to Ratis. Each entry is written as one batch that includes the applied position.
+ * Entries are applied synchronously on Ratis' updater thread, so when Ratis reports an entry as applied, its effects
+ * are in place.
  *
- * <p>The lock orders what the listener is told: applies, the switch to an installed range, leadership. Ratis' own locks
- * are never taken before it.
+ * <p>The lock orders the listener's notifications: applied entries, snapshot installs and leadership changes. It is
+ * never acquired while one of Ratis' own locks is held.
  */
 public final class GroupStateMachine<C extends Command, R, E> extends BaseStateMachine implements Member.Machine {
-    /** Told what Ratis says about the member. Called inside Ratis' locks: hands over at once. */
+    /**
+     * Receives Ratis' notifications about the member. Called while Ratis holds its locks, so implementations must hand
+     * work to another thread immediately.
+     */
     public interface Events {
-        /** On the thread that applies: this member leads, and everything up to its term's first entry is applied. */
+        /**
+         * On the apply thread: this member is the leader, and everything up to the first entry of its term is applied.
+         */
         void ready(long term);
 
         void leadershipChanged(@Nullable RaftPeerId leader);
@@ -71,18 +77,18 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         /** See {@link Member.Machine#beganEmpty}. */
         boolean beganEmpty();
 
-        /** Something that the content held must go from the store's files. */
+        /** Data that was deleted from the content must be erased from the store's files. */
         void erased();
 
-        /** Is told of each change of the content. */
+        /** The audit, which is notified of every change to the content. */
         ReplicaAudit audit();
 
-        /** On the log's thread, before entries count as durable; may wait for the disk. */
+        /** Called on the log's writer thread before entries count as durable; may block on disk I/O. */
         void flushing() throws IOException;
 
         CompletableFuture<TermIndex> install(TermIndex firstInLog);
 
-        /** Ratis has taken notice of the installed content. */
+        /** Ratis has picked up the installed snapshot. */
         void reloaded();
     }
 
@@ -95,7 +101,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     private final Events events;
     private final Object lock = new Object();
 
-    /** Taken before the other one by whoever changes the content, which may take long. */
+    /** Held while the content is changed, which may take long. Acquired before {@code lock}. */
     private final Object writing = new Object();
 
     private final Member member = new Member();
@@ -105,15 +111,15 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     private volatile long appliedBytes;
     private volatile LastErasure erased = LastErasure.NOTHING;
 
-    /** The index of the last entry that has ended a {@code LogPadding}. */
+    /** The index of the final entry of the most recent {@code LogPadding}. */
     private volatile long paddingEnd = -1;
 
     private volatile RaftServer.@Nullable Division division;
 
-    /** The one that writes the log; null before it has written anything. */
+    /** The log's writer thread; null until it has written something. */
     private volatile @Nullable Thread logThread;
 
-    /** The entry that is being applied is this leader's first one. Used by the thread that applies. */
+    /** Whether the entry being applied is this leader's first. Used by the apply thread. */
     private boolean isBecomingReady;
 
     public GroupStateMachine(GroupSpec<C, R, E> spec, GroupStore store, Events events) {
@@ -130,12 +136,12 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         return applied;
     }
 
-    /** What the store holds after a power cut. */
+    /** The applied position that survives a power loss. */
     public AppliedPosition durable() {
         return durable;
     }
 
-    /** Everything up to there is in a store that was flushed since. */
+    /** Records that the store has been flushed up to the position. */
     public void durable(AppliedPosition position) {
         durable = position;
     }
@@ -144,7 +150,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         return erased;
     }
 
-    /** Whether a flush lets erased messages go from the log. */
+    /** Whether a flush would allow erased messages to be purged from the log. */
     public boolean hasUnflushedPadding() {
         return paddingEnd > durable.index();
     }
@@ -178,7 +184,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** The content was switched before, see {@link #install}: Ratis only begins at its index. */
+    /** {@link #install} has already switched the content; Ratis only needs to continue from its index. */
     @Override
     public void reinitialize() throws IOException {
         setLastAppliedTermIndex(applied.termIndex());
@@ -186,7 +192,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         events.reloaded();
     }
 
-    /** Called by the thread that writes the log, before each flush of it; a failure is one of that flush. */
+    /** Called by the log's writer thread before each log flush. A failure here fails that flush. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         logThread = Thread.currentThread();
@@ -228,21 +234,21 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         return events.beganEmpty();
     }
 
-    /** On the leader, right before the log takes the entry. */
+    /** On the leader, immediately before the entry is appended to the log. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
         Objects.requireNonNull(proposal(transaction)).appending();
         return transaction;
     }
 
-    /** Null if another member has proposed the entry, or nobody waits for it any more. */
-    @SuppressWarnings("unchecked") // Only this group's queue proposes entries to it.
+    /** Null if another member proposed the entry, or its proposer is no longer waiting. */
+    @SuppressWarnings("unchecked") // Only this group's queue proposes entries to this state machine.
     private @Nullable ProposedEntry<C, R> proposal(TransactionContext transaction) {
         RaftClientRequest request = transaction.getClientRequest();
         return request == null ? null : (ProposedEntry<C, R>) request.getMessage();
     }
 
-    /** The leader, too, applies what it decodes from the log's bytes: an encoding may lose something. */
+    /** Even the leader applies the commands decoded from the log's bytes, because encoding may lose information. */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
@@ -262,7 +268,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
                 own.answer(outcomes);
             }
         } catch (IOException e) {
-            UncheckedIOException cause = new UncheckedIOException(e); // Not one of the log's disk.
+            UncheckedIOException cause = new UncheckedIOException(e); // Not an I/O failure of the log.
             events.failed(cause);
             throw cause;
         } catch (RuntimeException | Error e) {
@@ -280,7 +286,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         }
     }
 
-    /** Empty where the content already holds the entry. */
+    /** Returns an empty list if the content already includes the entry. */
     private List<Outcome<R, E>> apply(LogEntryProto entry, EntryHeader header, List<C> commands) {
         synchronized (writing) {
             long startNanos = THREADS.getCurrentThreadCpuTime();
@@ -357,11 +363,11 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         }
     }
 
-    /** Entries of Ratis' own, which are configurations: they move the position, too. */
+    /** Ratis' own entries, which are configurations, also advance the applied position. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         try {
-            // Null after an install has purged it: the content holds it then.
+            // Null if a snapshot install has purged the entry; the content then already includes it.
             LogEntryProto entry = Objects.requireNonNull(division).getRaftLog().get(index);
             synchronized (writing) {
                 moveNow(term, index, entry != null && entry.hasConfigurationEntry() ? entry : null);
@@ -399,7 +405,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         setLastAppliedTermIndex(after.termIndex());
     }
 
-    /** Runs a change of the store that no entry makes. */
+    /** Runs a change to the store that doesn't come from a log entry, between two applies. */
     public void betweenEntries(Runnable change) {
         synchronized (writing) {
             change.run();
@@ -407,10 +413,11 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     }
 
     /**
-     * Switches to a range that was fetched, between two applies.
+     * Switches to a received snapshot, between two applies.
      *
-     * @param base what its changes are for; null for a whole content
-     * @return null where entries were applied since the base: nothing is changed then
+     * @param base the position that the staged changes are relative to; null for a full snapshot
+     * @return the new applied position, or null if entries were applied since the base, in which case nothing is
+     *     changed
      */
     public @Nullable AppliedPosition install(StagedRange range, @Nullable AppliedPosition base) {
         synchronized (writing) {
@@ -437,7 +444,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         events.membersChanged();
     }
 
-    /** Comes right before {@link #notifyTermIndexUpdated} for the leader's first entry. */
+    /** Called immediately before {@link #notifyTermIndexUpdated} for the leader's first entry. */
     @Override
     public void notifyLeaderReady() {
         isBecomingReady = true;
@@ -469,12 +476,12 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
         return events.install(firstInLog);
     }
 
-    /** For callers that ask a member which doesn't run. */
+    /** The exception for calls to a member that isn't running. */
     public static UnavailableException stopped() {
         return new UnavailableException(UnavailableException.Reason.NOT_HOSTED, "the group isn't running here");
     }
 
-    /** The store is the snapshot: it has no files of its own. */
+    /** The store itself is the snapshot, so there are no snapshot files. */
     private record StoreSnapshot(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {

@@ -9,15 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Starts, stops and repairs of groups: what may take long, one task of a group at a time. Any thread. */
+/** Runs slow group operations (start, stop, repair) in the background, one at a time per group. Thread-safe. */
 public final class GroupTasks {
-    /** Only one task at a time gets through. It is there for as long as any task of the group is. */
+    /** A per-group lock, which exists as long as the group has any task. */
     private static final class Gate {
         private int tasks;
     }
 
     private final Executor slow;
-    private final Map<GroupId, Gate> listeners = new ConcurrentHashMap<>();
+    private final Map<GroupId, Gate> gates = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     public GroupTasks(Executor slow) {
@@ -28,13 +28,13 @@ public final class GroupTasks {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             slow.execute(() -> {
-                Gate listener = listeners.compute(id, (key, known) -> {
+                Gate gate = gates.compute(id, (key, known) -> {
                     Gate used = known == null ? new Gate() : known;
                     used.tasks++;
                     return used;
                 });
                 try {
-                    synchronized (listener) {
+                    synchronized (gate) {
                         if (closed) {
                             throw GroupStateMachine.stopped();
                         }
@@ -44,7 +44,7 @@ public final class GroupTasks {
                     MemoryErrors.report(e);
                     result.completeExceptionally(e);
                 } finally {
-                    listeners.computeIfPresent(id, (key, used) -> --used.tasks == 0 ? null : used);
+                    gates.computeIfPresent(id, (key, used) -> --used.tasks == 0 ? null : used);
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -57,7 +57,7 @@ public final class GroupTasks {
         return closed;
     }
 
-    /** No task begins after this. */
+    /** No task starts after this call. */
     public void close() {
         closed = true;
     }

@@ -14,9 +14,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/** An entry on the leader that proposed it. Ratis keeps it until it is applied. */
+/**
+ * A log entry on the leader that proposed it, with its proposers' futures. Ratis keeps the object until the entry is
+ * applied.
+ */
 public final class ProposedEntry<C extends Command, R> implements Message {
-    /** A command on its way into an entry. */
+    /** A proposed command, its encoding and the future for its reply. */
     public record Proposal<C extends Command, R>(C command, Bytes bytes, CompletableFuture<R> reply) {}
 
     private final List<Proposal<C, R>> proposals;
@@ -27,7 +30,7 @@ public final class ProposedEntry<C extends Command, R> implements Message {
     private volatile boolean appended;
     private volatile boolean answered;
 
-    /** @param ended told once what becomes of the entry here; with what went wrong, or null where it was applied */
+    /** @param ended called once with the entry's local outcome: the failure, or null if the entry was applied */
     public ProposedEntry(
             EntryHeader header,
             List<Proposal<C, R>> proposals,
@@ -52,7 +55,7 @@ public final class ProposedEntry<C extends Command, R> implements Message {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    /** What the log holds of it; not to be changed. */
+    /** The entry's bytes in the log; must not be modified. */
     byte[] bytes() {
         return bytes;
     }
@@ -61,7 +64,7 @@ public final class ProposedEntry<C extends Command, R> implements Message {
         return commandBytes;
     }
 
-    /** From here on the entry may be committed, whatever is known of it. */
+    /** From now on the entry may be committed, whatever failure is reported for it. */
     void appending() {
         appended = true;
     }
@@ -74,7 +77,7 @@ public final class ProposedEntry<C extends Command, R> implements Message {
         return answered;
     }
 
-    /** @param outcomes one for each command; none where the entry had been applied before */
+    /** @param outcomes one per command; empty if the entry had already been applied */
     void answer(List<? extends Outcome<R, ?>> outcomes) {
         for (int i = 0; i < outcomes.size(); i++) {
             proposals.get(i).reply().complete(outcomes.get(i).reply());

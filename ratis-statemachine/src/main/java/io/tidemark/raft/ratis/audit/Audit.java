@@ -39,14 +39,14 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The audits of all replicas on one node, and the threads that drive them. Any thread. */
+/** Runs the audits (content comparison and scrub) of all replicas on one node, and owns their threads. Thread-safe. */
 public final class Audit implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
     private static final long SCRUB_BYTES_PER_SECOND = 8 << 20;
     private static final int COMPARISONS_PER_POLL = 16;
     private static final long CLOSE_SECONDS = 5;
 
-    /** For how many polls' time one call of {@link #beforeEmptying} asks. */
+    /** The number of poll intervals for which one call of {@link #beforeEmptying} keeps asking. */
     private static final int WHOLE_COPY_POLLS = 3;
 
     private static final long WHOLE_COPY_PAUSE_MILLIS = 50;
@@ -65,8 +65,8 @@ public final class Audit implements AutoCloseable {
     private volatile AuditSchedule schedule = AuditSchedule.DEFAULT;
 
     /**
-     * @param directory for evidence; made when it is needed
-     * @param featureLevel the cluster's
+     * @param directory for evidence; created on demand
+     * @param featureLevel the cluster's feature level
      */
     public Audit(
             PeerId self,
@@ -111,7 +111,7 @@ public final class Audit implements AutoCloseable {
         return Optional.ofNullable(replicas.get(id));
     }
 
-    /** Answers another node. May wait for the disk. */
+    /** Answers another node's audit request. May block on disk I/O. */
     public AuditAnswers answer(List<AuditQuestion> questions) {
         AuditAnswers.Builder answers = AuditAnswers.newBuilder();
         for (AuditQuestion question : questions) {
@@ -131,14 +131,15 @@ public final class Audit implements AutoCloseable {
     }
 
     /**
-     * Comes before a damaged replica is emptied. It may hold the only sound copy of a row, so another replica first has to read
-     * all of its own content, and repair it. That one must not be empty where this one has stored messages: an earlier build may
-     * have left it so. Then the evidence is completed. Waits some seconds.
+     * Must be called before a corrupt replica is wiped. The replica may hold the only intact copy of a row, so another
+     * replica must first read and repair all of its own content. That other replica must not be empty for a stream in
+     * which this one has stored messages, a state that an earlier build may have caused. The replica's rows are then
+     * added to the evidence. Blocks for up to several seconds.
      *
-     * @param holdings reads what a content holds
-     * @throws UnavailableException if no other replica is known to be whole yet
+     * @param extents reads the stream extents of a content
+     * @throws UnavailableException if no other replica is known to be intact yet
      */
-    public void beforeEmptying(GroupId id, Function<Reads, Map<Integer, ReplicaExtent>> holdings)
+    public void beforeEmptying(GroupId id, Function<Reads, Map<Integer, ReplicaExtent>> extents)
             throws IOException, InterruptedException {
         GroupStore content = store.find(id.toString()).orElse(null);
         if (content == null) {
@@ -146,7 +147,7 @@ public final class Audit implements AutoCloseable {
         }
         try (View view = content.view()) {
             if (peers.understand()) {
-                checkNothingIsLost(id, readable(id, view, holdings), wholeElsewhere(id));
+                checkNothingIsLost(id, readable(id, view, extents), wholeElsewhere(id));
             }
             evidence.keepRows(id, view);
         }
@@ -154,9 +155,9 @@ public final class Audit implements AutoCloseable {
     }
 
     private static Map<Integer, ReplicaExtent> readable(
-            GroupId id, View content, Function<Reads, Map<Integer, ReplicaExtent>> holdings) {
+            GroupId id, View content, Function<Reads, Map<Integer, ReplicaExtent>> extents) {
         try {
-            return holdings.apply(content);
+            return extents.apply(content);
         } catch (CorruptException e) {
             LOG.warn("can't read the sequences of a damaged replica group={} cause={}", id, e.getMessage());
             return Map.of();
@@ -204,7 +205,7 @@ public final class Audit implements AutoCloseable {
         throw kept(id, " until another one has read all of its content");
     }
 
-    /** One request to each other node, with the questions of all replicas. */
+    /** Sends one request to each other node, with the questions of all replicas. */
     private void poll() throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(schedule.poll().toNanos());
         List<PeerId> reachable = replicas.isEmpty() ? List.of() : peers.reachable();
@@ -234,7 +235,7 @@ public final class Audit implements AutoCloseable {
     }
 
     private void review(Map<ReplicaAudit, Map<PeerId, AuditAnswer>> answers) {
-        // A view that waits for its digest keeps deleted rows on the disk.
+        // A view that is waiting to be digested keeps deleted rows on disk.
         int allowed = replicas.values().stream().anyMatch(ReplicaAudit::isDigesting) ? 0 : COMPARISONS_PER_POLL;
         for (Map.Entry<ReplicaAudit, Map<PeerId, AuditAnswer>> entry : answers.entrySet()) {
             ReplicaAudit replica = entry.getKey();
@@ -256,7 +257,7 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** One step of the scrub that is urgent, or else has been due for longest. */
+    /** Runs one step of an urgent scrub, or else of the most overdue one. */
     private void scrub() throws InterruptedException {
         long nowNanos = System.nanoTime();
         ReplicaAudit next = replicas.values().stream()
@@ -280,7 +281,7 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** A replica that was stopped meanwhile has no content to read any more. */
+    /** Failures of a replica that was stopped in the meantime aren't logged: its content is no longer readable. */
     private void failed(ReplicaAudit replica, String what, Exception cause) {
         if (isCurrent(replica) && !threads.isShutdown()) {
             LOG.warn(
@@ -328,7 +329,10 @@ public final class Audit implements AutoCloseable {
         replicas.values().forEach(this::remove);
     }
 
-    /** Names the read that other replicas make for one refill of this node's. */
+    /**
+     * The ticket that identifies the verification scrub that other replicas run before one rebuild of this node's
+     * replica.
+     */
     long readTicket(GroupId id) {
         return readTickets.computeIfAbsent(
                 id, unused -> ThreadLocalRandom.current().nextLong());

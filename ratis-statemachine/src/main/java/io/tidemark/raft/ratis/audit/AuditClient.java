@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other nodes' audits. A node that doesn't answer in time is left out; callers ask again. Any thread. */
+/**
+ * Sends audit requests to other nodes. A node that doesn't answer in time is omitted from the result; callers retry.
+ * Thread-safe.
+ */
 final class AuditClient {
     private static final Logger LOG = LoggerFactory.getLogger(AuditClient.class);
     private static final int FEATURE_LEVEL = 7;
@@ -37,7 +40,7 @@ final class AuditClient {
         this.featureLevel = featureLevel;
     }
 
-    /** Whether all nodes of the cluster know these questions, and the entry that begins a comparison. */
+    /** Whether all nodes of the cluster support audit requests and the entry that starts a comparison. */
     boolean understand() {
         return featureLevel.getAsInt() >= FEATURE_LEVEL;
     }
@@ -52,7 +55,7 @@ final class AuditClient {
                 .map(answers -> answers.get(0));
     }
 
-    /** One request to each peer, all at once. A peer's answers are in the order of its questions. */
+    /** Sends one request to each peer, concurrently. A peer's answers are in the order of its questions. */
     Map<PeerId, List<AuditAnswer>> ask(Map<PeerId, List<AuditQuestion>> questions) throws InterruptedException {
         Map<PeerId, CompletableFuture<Bytes>> replies = new HashMap<>();
         questions.forEach((peer, asked) -> {

@@ -11,17 +11,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Whose content counts: a pure function of the voters' reports of one index.
+ * Decides which replicas' content is authoritative: a pure function of the voters' reports for one index.
  *
  * <ol>
- *   <li>Replicas that have never stored a message lose against those that have, however many they are, if all of those agree.
- *   <li>Otherwise the majority wins, unless another replica may hold messages that the majority lacks. Earlier builds could
- *       start a majority without the stream's messages, and it may have stored others since. Once a replica has seen all voters
- *       agree, that is ruled out, and only a stream that is empty or has stopped on the majority still protects it.
- *   <li>Otherwise nobody wins.
+ *   <li>Replicas that have never stored a message, even a majority, lose to those that have, provided that the latter
+ *       all agree.
+ *   <li>Otherwise the majority wins, unless another replica may hold messages that the majority lacks. Earlier builds
+ *       could start a majority without the stream's messages, and that majority may have stored other messages since.
+ *       Once a replica has seen all voters agree, this case is ruled out, and the replica is protected only if the
+ *       stream is empty or stopped on the majority.
+ *   <li>Otherwise there is no winner.
  * </ol>
  *
- * @param winners the voters that hold the content that counts; empty if nobody wins, or not yet
+ * @param winners the voters that hold the authoritative content; empty if there is no winner, or none yet
  * @param isMajority whether the winners are a majority of the voters
  * @param differ whether any two reports differ
  */
@@ -55,7 +57,7 @@ record AuditResult(Set<PeerId> winners, boolean isMajority, boolean differ) {
         return report.getStreamsMap().values().stream().anyMatch(stream -> stream.getLastSequence() > 0);
     }
 
-    /** Whether the replica must not be emptied for the majority's content. */
+    /** Whether the replica must not be overwritten with the majority's content. */
     private static boolean objects(ContentReport replica, ContentReport majority) {
         return replica.getStreamsMap().entrySet().stream().anyMatch(entry -> {
             ContentReport.Stream own = entry.getValue();

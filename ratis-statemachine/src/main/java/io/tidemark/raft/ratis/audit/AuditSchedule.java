@@ -3,12 +3,13 @@ package io.tidemark.raft.ratis.audit;
 import java.time.Duration;
 
 /**
- * When the audit does what.
+ * The audit's intervals.
  *
- * @param poll between two questions to another node
- * @param pause from a member's start to its first scrub and comparison, and the least time between two comparisons
- * @param retry until a comparison or a scrub that has found trouble is repeated
- * @param round until one that has found none is repeated
+ * @param poll the interval between requests to another node
+ * @param pause the delay from a member's start to its first scrub and comparison, and the minimum interval between
+ *     comparisons
+ * @param retry the delay before a comparison or scrub that found a problem is repeated
+ * @param round the delay before a comparison or scrub that found no problem is repeated
  */
 public record AuditSchedule(Duration poll, Duration pause, Duration retry, Duration round) {
     public static final AuditSchedule DEFAULT =

@@ -1,14 +1,15 @@
 package io.tidemark.raft.ratis.audit;
 
 /**
- * What the audit knows of one replica. Counters begin when the replica starts.
+ * The audit status of one replica. The counters start at zero when the replica starts.
  *
- * @param checksumIndex the last entry in {@code checksum}; -1 until a comparison has begun
- * @param checksumsCompared how often this replica, as the leader, has compared a follower's running checksum with its own
- * @param checksumsDiffered how often they weren't the same
- * @param comparedIndex of the comparison that {@code agreement} comes from; -1 if there was none
- * @param scrubs complete passes over the replica's content
- * @param damage what the scrub has found and couldn't repair; empty if nothing
+ * @param checksumIndex the last entry covered by {@code checksum}; -1 until a comparison has begun
+ * @param checksumsCompared how often this replica, as the leader, has compared a follower's running checksum with its
+ *     own
+ * @param checksumsDiffered how many of those comparisons found a mismatch
+ * @param comparedIndex the index of the comparison that produced {@code agreement}; -1 if there was none
+ * @param scrubs the number of complete passes over the replica's content
+ * @param damage the corruption that the scrub found and couldn't repair; empty if none
  */
 public record AuditStatus(
         long checksumIndex,
@@ -21,17 +22,21 @@ public record AuditStatus(
         long scrubbedBytes,
         long repairedRows,
         String damage) {
-    /** How a replica's content stands to the others'. */
+    /** How a replica's content compares with that of the other replicas. */
     public enum Agreement {
-        /** Not compared since its start or its last install, or the group's only replica. */
+        /**
+         * The replica hasn't been compared since its start or last snapshot install, or is the group's only replica.
+         */
         UNKNOWN,
-        /** A majority holds the same. */
+        /** A majority has the same content. */
         AGREED,
-        /** A majority holds something else. The replica stops and is refilled. */
+        /** A majority has different content. The replica stops and is rebuilt from a snapshot. */
         OUTVOTED,
-        /** It has never stored a message, and a minority has. It is refilled as soon as the group can do without it. */
+        /**
+         * The replica has never stored a message, but a minority has. It is rebuilt as soon as the group can spare it.
+         */
         EMPTY,
-        /** It is one of that minority. */
+        /** The replica belongs to the minority that has stored messages, while the others are empty. */
         OTHERS_EMPTY,
         /** The replicas differ, and any of them may hold acknowledged messages that the others lack. All are kept. */
         UNDECIDED;

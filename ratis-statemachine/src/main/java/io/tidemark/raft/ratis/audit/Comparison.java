@@ -11,12 +11,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One replica's part in the latest comparison of whole contents, and what it has concluded so far. Any thread. */
+/**
+ * One replica's state in the latest full content comparison: the collected reports and the conclusion so far.
+ * Thread-safe.
+ */
 final class Comparison {
-    /** The content at the entry that began a comparison. Whoever takes it closes the view. */
+    /** The content at the entry that started a comparison. The caller that takes it must close the view. */
     record Pinned(long index, View view) {}
 
-    /** A new conclusion, with the reports that it rests on. */
+    /** A new conclusion, with the reports that it is based on. */
     record Finding(long index, Agreement agreement, AuditResult result, Map<PeerId, ContentReport> reports) {}
 
     private static final long NONE = -1;
@@ -35,7 +38,7 @@ final class Comparison {
         this.self = self;
     }
 
-    /** Takes the place of the comparison before. */
+    /** Starts a comparison, replacing the previous one. */
     synchronized void begin(Pinned content) {
         drop();
         if (isClosed) {
@@ -47,7 +50,7 @@ final class Comparison {
         isDigesting = true;
     }
 
-    /** The content was replaced: nothing is known of the new one. */
+    /** Discards all results, because the content was replaced. */
     synchronized void forget() {
         drop();
         finding = null;
@@ -70,7 +73,7 @@ final class Comparison {
         isDigesting = false;
     }
 
-    /** What is to be digested; {@link #digested} must follow. */
+    /** Takes the content to digest; the caller must then call {@link #digested}. */
     synchronized Optional<Pinned> take() {
         Optional<Pinned> taken = Optional.ofNullable(waiting);
         waiting = null;
@@ -96,7 +99,7 @@ final class Comparison {
         return Optional.ofNullable(reports.get(self));
     }
 
-    /** The index of the report that the peer is to be asked for; empty if none is needed. */
+    /** The index of the report to request from the peer; empty if none is needed. */
     synchronized Optional<Long> missingFrom(PeerId peer) {
         return reports.containsKey(self) && !reports.containsKey(peer) ? Optional.of(index) : Optional.empty();
     }
@@ -109,12 +112,15 @@ final class Comparison {
         return finding == null ? Agreement.UNKNOWN : finding.agreement();
     }
 
-    /** What an operator is told. Replicas that an earlier build has left empty agree, until the third one has reported. */
+    /**
+     * The agreement shown to operators. AGREED is withheld until all voters have reported, because two replicas that an
+     * earlier build left empty agree with each other.
+     */
     synchronized Agreement shown() {
         return agreement() == Agreement.AGREED && !hasHeardAll ? Agreement.UNKNOWN : agreement();
     }
 
-    /** Takes the reports in the answers. Returns the finding if it is another kind than the one before. */
+    /** Collects the reports from the answers. Returns the finding if the agreement has changed. */
     synchronized Optional<Finding> collect(Map<PeerId, AuditAnswer> answers, Set<PeerId> voters) {
         if (!reports.containsKey(self) || !voters.contains(self)) {
             return Optional.empty();
@@ -127,7 +133,7 @@ final class Comparison {
         Map<PeerId, ContentReport> counted = new TreeMap<>(reports);
         counted.keySet().retainAll(voters);
         boolean isComplete = counted.size() == voters.size();
-        // A report that is about to come may change the verdict.
+        // A report that is still expected may change the result.
         boolean isExpected = answers.entrySet().stream()
                 .anyMatch(answer -> !counted.containsKey(answer.getKey())
                         && answer.getValue().getRunning()
@@ -137,8 +143,7 @@ final class Comparison {
         Agreement before = agreement();
         Agreement now = agreement(result);
         boolean isTooEarly = now == Agreement.UNDECIDED && isExpected;
-        // The voter that is missing may be the one that holds the messages, or the one that has decided the last
-        // comparison.
+        // The missing voter may be the one that holds the messages, or the one that decided the last comparison.
         boolean isStillDisputed = before.isTrouble() && !isComplete && now != Agreement.OUTVOTED;
         if (now == Agreement.UNKNOWN || isTooEarly || isStillDisputed) {
             return Optional.empty();

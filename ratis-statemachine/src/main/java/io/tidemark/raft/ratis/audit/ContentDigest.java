@@ -11,27 +11,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Says which parts of a content are the same on all replicas, and digests them. */
+/** Defines which parts of a group's content must be identical on all replicas, and computes their digests. */
 final class ContentDigest {
-    /** Faster than a scrub: the view keeps deleted rows on the disk until the digest is done. */
+    /** Faster than a scrub, because the view keeps deleted rows on disk until the digest is done. */
     private static final long ROWS_PER_SECOND = 100_000;
 
     private static final long ROWS_PER_PAUSE = 2_000;
 
     private ContentDigest() {}
 
-    /** The host's own rows are left out: builds differ in which of them they write. */
+    /** The host's own rows are excluded, because different builds write different ones. */
     static boolean compares(Table table) {
         return !table.name().equals(RaftTables.GROUP_STATE.name());
     }
 
-    /** Two JVMs may compress a large value differently. The row that describes it has its checksum. */
+    /**
+     * Large values aren't compared, because two JVMs may compress them differently. The describing row contains the
+     * value's checksum.
+     */
     static boolean comparesValues(Table table) {
         return table.describedBy().isEmpty();
     }
 
-    /** Takes long. Large values aren't read: the scrub checks that each one that is described is there. */
-    static ContentReport.Builder of(View content, List<Table> tables, Map<Integer, ReplicaExtent> holdings)
+    /** Slow. Large values aren't read; the scrub checks that each described value exists. */
+    static ContentReport.Builder of(View content, List<Table> tables, Map<Integer, ReplicaExtent> extents)
             throws InterruptedException {
         ContentReport.Builder report = ContentReport.newBuilder();
         for (Table table : tables) {
@@ -42,7 +45,7 @@ final class ContentDigest {
                 }
             }
         }
-        holdings.forEach((number, held) -> report.putStreams(
+        extents.forEach((number, held) -> report.putStreams(
                 number,
                 ContentReport.Stream.newBuilder()
                         .setLastSequence(held.lastSequence())

@@ -25,22 +25,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What is kept of a replica that has differed from others. Nothing reads or deletes it.
+ * Diagnostic files about a replica that diverged from the others. The server never reads or deletes them.
  *
  * <pre>
- * GROUP-INDEX/report   what each replica held at that index
- * GROUP-INDEX/rows     written before the replica is emptied; a line for each row: table, key (hex), value (base64)
+ * GROUP-INDEX/report   a summary of each replica's content at that index
+ * GROUP-INDEX/rows     written before the replica is wiped; one line per row: table, key (hex), value (base64)
  * </pre>
  */
 final class Evidence {
     private static final long ROWS_BYTES_MAX = 1L << 30;
 
-    /** The rows may take the disk's free room divided by this. */
+    /** The rows may use at most the free disk space divided by this number. */
     private static final int FREE_SHARE = 8;
 
     private final Path directory;
 
-    /** Small rows first, in case that not all fit. */
+    /** Tables with small values come first, in case not all rows fit. */
     private final List<Table> tables;
 
     Evidence(Path directory, List<Table> tables) {
@@ -49,7 +49,7 @@ final class Evidence {
                 tables.stream().sorted(Comparator.comparing(Table::values)).toList();
     }
 
-    /** Returns the directory that it is written to. */
+    /** Writes a report and returns its directory. */
     Path report(GroupId group, long index, String text) throws IOException {
         Path place = directory.resolve(group + "-" + index);
         DurableFiles.createDirectories(place);
@@ -57,7 +57,10 @@ final class Evidence {
         return place;
     }
 
-    /** For a replica that has stopped without a comparison; nothing if a report is waiting for its rows. */
+    /**
+     * Writes a report for a replica that stopped without a comparison, unless an existing report is still waiting for
+     * its rows.
+     */
     void reportOnce(GroupId group, long index, String text) throws IOException {
         if (latest(group)
                 .filter(place -> Files.notExists(place.resolve("rows")))
@@ -91,7 +94,7 @@ final class Evidence {
         return text.toString();
     }
 
-    /** Adds the rows to the group's latest report, if it has one without them. */
+    /** Adds the rows to the group's latest report, if that report has none yet. */
     void keepRows(GroupId group, Reads content) throws IOException {
         Path place = latest(group).orElse(null);
         if (place == null || Files.exists(place.resolve("rows"))) {
@@ -109,7 +112,7 @@ final class Evidence {
         DurableFiles.sync(place);
     }
 
-    /** The newest messages first. Returns the bytes written. */
+    /** Writes the newest messages first. Returns the number of bytes written. */
     private static long write(Reads content, Table table, long roomBytes, Writer out) throws IOException {
         long bytes = 0;
         try (Cursor rows = content.scanBackward(table, Bytes.EMPTY, null)) {

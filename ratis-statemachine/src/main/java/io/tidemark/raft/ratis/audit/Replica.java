@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the audit needs of this node's member of a group. Any thread. */
+/** The audit's interface to this node's member of a group. Thread-safe. */
 public interface Replica {
     GroupId id();
 
@@ -23,26 +23,29 @@ public interface Replica {
 
     long appliedIndex();
 
-    /** Empty while the member is down, and while two configurations overlap. */
+    /** Empty while the member is down, and during joint consensus. */
     Set<PeerId> voters();
 
-    Map<Integer, ReplicaExtent> holdings(Reads content);
+    Map<Integer, ReplicaExtent> extents(Reads content);
 
-    /** On the leader: appends an entry without commands. It may be lost. */
+    /** On the leader: appends an entry without commands. The entry may be lost. */
     void beginComparison();
 
-    /** On the leader. It may fail. */
+    /** On the leader. The transfer may fail. */
     void transferLeadership(PeerId target);
 
-    /** Stops the member and marks it as damaged, so that it is removed, emptied and filled again. */
+    /** Stops the member and marks it as damaged, so that it is removed, wiped and rebuilt from a snapshot. */
     void giveUp(String reason);
 
     /** Runs the change while nothing else writes to the store, and waits for it. */
     void betweenEntries(Runnable change) throws InterruptedException;
 
-    /** A closed segment of the log that was read. */
+    /** A closed log segment that has been checked. */
     record Segment(long lastIndex, long bytes) {}
 
-    /** Checks the first closed segment that begins after the index; empty if there is none. The member deals with damage. */
+    /**
+     * Checks the first closed segment that starts after the index; empty if there is none. The member itself handles
+     * any corruption.
+     */
     Optional<Segment> checkLogAfter(long index) throws IOException;
 }

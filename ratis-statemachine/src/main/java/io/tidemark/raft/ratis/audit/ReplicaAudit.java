@@ -21,14 +21,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The audit of one replica: what it tells the others, and what it does about their answers. */
+/** The audit of one replica: answers the other replicas' questions and acts on their answers. */
 public final class ReplicaAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAudit.class);
 
-    /** Two replicas that find damage at the same moment hear of each other before either of them stops. */
+    /** Lets two replicas that find corruption at the same time learn of each other before either stops. */
     private static final int POLLS_BEFORE_GIVING_UP = 2;
 
-    /** For so long a follower that hasn't applied the last comparison's entry holds up the next one. */
+    /**
+     * The maximum number of polls for which a follower that hasn't applied the last comparison's entry delays the next
+     * comparison.
+     */
     private static final int POLLS_FOR_A_FOLLOWER = 60;
 
     private final Audit audit;
@@ -39,15 +42,15 @@ public final class ReplicaAudit {
     private final AtomicLong checksumsCompared = new AtomicLong();
     private final AtomicLong checksumsDiffered = new AtomicLong();
 
-    /** As last known: a member that is down doesn't say. */
+    /** The last known voters; a member that is down reports none. */
     private volatile Set<PeerId> voters = Set.of();
 
-    /** When the last comparison was under way; at first, when the replica started. */
+    /** When a comparison was last in progress; initially, when the replica started. */
     private volatile long comparedAtNanos = System.nanoTime();
 
     private volatile boolean hasGivenUp;
 
-    // Used by the thread that polls.
+    // Used by the polling thread.
     private int dispensablePolls;
     private int pollsWaited;
     private long mismatchSinceIndex = -1;
@@ -59,12 +62,12 @@ public final class ReplicaAudit {
         comparison = new Comparison(audit.self());
     }
 
-    /** On the apply thread: the changes of an entry with commands are written. */
+    /** Called on the apply thread after the changes of an entry with commands are written. */
     public void applied(long index, WriteBatch changes) {
         checksum.add(index, changes);
     }
 
-    /** On the apply thread: an entry without commands is applied, and no later one yet. */
+    /** Called on the apply thread after an entry without commands is applied, and before any later entry. */
     public void compareAt(long index) {
         comparedAtNanos = System.nanoTime();
         checksum.restart(index);
@@ -72,16 +75,16 @@ public final class ReplicaAudit {
         audit.digestSoon(this);
     }
 
-    /** Between two entries: an install has replaced the content. */
+    /** Called between two entries, after a snapshot install has replaced the content. */
     public void replaced() {
         checksum.clear();
         comparison.forget();
     }
 
     /**
-     * A reader has met damage: the scrub looks for it at once. Any thread.
+     * Reports corruption that a reader has found, and starts an urgent scrub to locate it. Callable from any thread.
      *
-     * @return whether other replicas can help. If so, the audit repairs the replica or gives it up
+     * @return whether other replicas can help. If so, the audit repairs the replica or stops it for a rebuild
      */
     public boolean suspect(Throwable cause) {
         scrub.suspect(cause);
@@ -89,12 +92,12 @@ public final class ReplicaAudit {
         return audit.peers().understand() && voters().size() > 1;
     }
 
-    /** Whether the content is known to be wrong, so that no other replica may be filled from it. */
+    /** Whether the content is known to be wrong and therefore must not be used as a snapshot for other replicas. */
     public boolean hasLost() {
         return comparison.agreement().hasLost();
     }
 
-    /** What an operator has to know; empty if nothing. */
+    /** A problem to report to operators; empty if there is none. */
     public Optional<String> trouble() {
         Agreement agreement = comparison.agreement();
         if (agreement.hasLost()) {
@@ -150,7 +153,7 @@ public final class ReplicaAudit {
         return voters;
     }
 
-    /** Computes the report of the latest comparison, unless that is done. Takes long. */
+    /** Computes the report for the latest comparison, unless that is already done. Slow. */
     void digest() throws InterruptedException {
         Comparison.Pinned pinned = comparison.take().orElse(null);
         if (pinned == null) {
@@ -158,7 +161,7 @@ public final class ReplicaAudit {
         }
         ContentReport.Builder report = null;
         try (View content = pinned.view()) {
-            report = ContentDigest.of(content, audit.tables(), replica.holdings(content));
+            report = ContentDigest.of(content, audit.tables(), replica.extents(content));
         } catch (CorruptException e) {
             suspect(e);
         } finally {
@@ -187,7 +190,7 @@ public final class ReplicaAudit {
         }
         if (answer.getWhole()) {
             try (View content = replica.store().view()) {
-                replica.holdings(content)
+                replica.extents(content)
                         .forEach((number, held) -> answer.putLastSequences(number, held.lastSequence()));
             } catch (CorruptException e) {
                 suspect(e);
@@ -197,7 +200,7 @@ public final class ReplicaAudit {
         return answer;
     }
 
-    /** What the other voters are to be asked now. */
+    /** The questions to send to the other voters now. */
     Map<PeerId, AuditQuestion> questions() {
         Map<PeerId, AuditQuestion> questions = new HashMap<>();
         boolean awaitsRefill = awaitsRefill();
@@ -271,7 +274,10 @@ public final class ReplicaAudit {
         }
     }
 
-    /** Returns where it is, for the log. A replica that is wrong has to stop even if its disk takes nothing. */
+    /**
+     * Saves the report and returns its location for the log message. Never throws on I/O errors: a wrong replica must
+     * stop even if its disk rejects writes.
+     */
     private String keepReport(long index, String text) {
         try {
             return audit.evidence()
@@ -288,13 +294,19 @@ public final class ReplicaAudit {
         replica.giveUp(reason);
     }
 
-    /** A damaged replica stays as long as it may be the one that is right. */
+    /**
+     * Whether the replica needs a rebuild. A corrupt replica is kept as long as it may be the one with the right
+     * content.
+     */
     private boolean awaitsRefill() {
         Agreement agreement = comparison.agreement();
         return agreement.hasLost() || (!scrub.damage().isEmpty() && !agreement.isTrouble());
     }
 
-    /** One replica of a group goes at a time, while all others run, are a majority, and one of them has just read all that it holds. */
+    /**
+     * Whether the group can spare this replica. Only one replica is rebuilt at a time, and only if all others are
+     * running and form a majority, and one of them has just verified all its content.
+     */
     private boolean isDispensable(Map<PeerId, AuditAnswer> answers) {
         return voters.size() > 2
                 && voters.stream().allMatch(voter -> voter.equals(audit.self()) || answers.containsKey(voter))
@@ -305,7 +317,10 @@ public final class ReplicaAudit {
                                 && other.getKey().compareTo(audit.self()) < 0);
     }
 
-    /** On the leader: compares the running checksums in the answers, and says whether whole contents are to be compared now. */
+    /**
+     * On the leader: compares the running checksums in the answers, and returns whether a full content comparison is
+     * due.
+     */
     boolean needsComparison(Map<PeerId, AuditAnswer> answers) {
         if (hasGivenUp || answers.isEmpty() || !replica.leadership().isLeader()) {
             return false;
@@ -325,7 +340,7 @@ public final class ReplicaAudit {
         Duration rest =
                 isWanted || (hasMismatch && !isDisputed) ? times.pause() : isDisputed ? times.retry() : times.round();
         if (isInFlight(answers, lastIndex)) {
-            comparedAtNanos = System.nanoTime(); // The next one would void the reports before all have heard them.
+            comparedAtNanos = System.nanoTime(); // A new comparison would discard reports that are still needed.
         }
         return System.nanoTime() - comparedAtNanos >= rest.toNanos();
     }

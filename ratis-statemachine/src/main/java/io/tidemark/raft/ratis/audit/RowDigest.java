@@ -8,7 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
-/** Tells rows apart without sending them: two members that hold the same rows get the same digest. */
+/** A digest for comparing rows without transferring them: two members with the same rows compute the same digest. */
 public final class RowDigest {
     private static final int SUM_BYTES = 16;
 
@@ -24,7 +24,7 @@ public final class RowDigest {
         }
     }
 
-    /** Adds the row that the cursor stands at. */
+    /** Adds the cursor's current row. */
     public void add(Cursor row) {
         Bytes key = row.key();
         Bytes value = row.value();
@@ -34,18 +34,18 @@ public final class RowDigest {
         bytes += key.size() + value.size();
     }
 
-    /** Keys and values added since the last sum. */
+    /** The size of the keys and values added since the last {@code sum()}. */
     public long bytes() {
         return bytes;
     }
 
-    /** The digest of the rows added since the last one. */
+    /** Returns the digest of the rows added since the last call, and resets it. */
     public ByteString sum() {
         bytes = 0;
         return ByteString.copyFrom(digest.digest(), 0, SUM_BYTES);
     }
 
-    /** The CRC-32C that guards a reply's content on its way. */
+    /** The CRC-32C that protects a reply's content in transit. */
     public static int checksum(ByteString bytes) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.asReadOnlyByteBuffer());

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Replaces a damaged large value by another replica's. Replicas that have the same row in the describing table have the same
- * value, whatever their applied indices are. Any thread.
+ * Replaces a corrupt large value with a copy from another replica. Replicas that have the same row in the describing
+ * table have the same value, regardless of their applied indexes. Thread-safe.
  */
 final class RowRepair {
     private final List<Table> tables;
@@ -30,7 +30,9 @@ final class RowRepair {
         this.peers = peers;
     }
 
-    /** True if the row is sound now, or was deleted meanwhile. Durable after {@link #flush}. */
+    /**
+     * Returns true if the row is now intact or was deleted in the meantime. The repair is durable after {@link #flush}.
+     */
     boolean repair(Replica replica, Table table, Bytes key) throws InterruptedException {
         Table describing = describing(table).orElse(null);
         if (describing == null) {
@@ -46,7 +48,7 @@ final class RowRepair {
                 isSound.set(true);
             } else if (value.isPresent() && now.equals(description)) {
                 WriteBatch batch = content.batch();
-                // The deleted range has the store compact the damaged value away soon.
+                // The range deletion makes the store compact the corrupt value away soon.
                 batch.deleteRange(table, key, key.concat(Bytes.wrap(new byte[1])));
                 batch.put(table, key, value.get());
                 content.write(batch);
@@ -78,7 +80,7 @@ final class RowRepair {
         return Optional.empty();
     }
 
-    /** The other side. A replica that has stopped gives rows, too: it may have the only sound copy of one. */
+    /** Serves a row to another replica. Stopped replicas serve rows too, because they may have the only intact copy. */
     Optional<ByteString> give(String group, RowQuestion question) {
         GroupStore content = store.find(group).orElse(null);
         Table table = named(question.getTable()).orElse(null);

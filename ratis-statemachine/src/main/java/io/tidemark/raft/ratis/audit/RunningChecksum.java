@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checksum of all changes that apply has written since the last comparison. It is kept in memory only: a comparison follows
- * each start. The apply thread adds, any thread reads.
+ * The checksum of all changes applied since the last comparison. It is kept only in memory, because a comparison
+ * follows every start. The apply thread adds; any thread may read.
  */
 final class RunningChecksum {
     /** A follower that is further behind is compared once it has caught up. */
@@ -19,13 +19,15 @@ final class RunningChecksum {
 
     private static final long MIXER = 0x9e3779b97f4a7c15L;
 
-    /** The sums after the latest entries, by index. Null until a comparison begins: a sole voter computes nothing. */
+    /**
+     * The sums after the latest entries, by index. Null until a comparison starts, so a sole voter computes nothing.
+     */
     private int @Nullable [] sums;
 
     private long sinceIndex;
     private long index;
 
-    /** Begins anew after that entry. */
+    /** Restarts the checksum after the given entry. */
     synchronized void restart(long at) {
         sums = new int[REMEMBERED_ENTRIES];
         sinceIndex = at;
@@ -56,7 +58,7 @@ final class RunningChecksum {
                         .build());
     }
 
-    /** Whether another replica's sum is the same as this one's was at its index; empty if that isn't known. */
+    /** Whether another replica's sum equals this replica's sum at the same index; empty if that sum isn't known. */
     synchronized Optional<Boolean> matches(RunningSum other) {
         long at = other.getIndex();
         return sums == null || other.getSinceIndex() != sinceIndex || at > index || at <= index - REMEMBERED_ENTRIES
@@ -68,7 +70,10 @@ final class RunningChecksum {
         return Math.floorMod(index, REMEMBERED_ENTRIES);
     }
 
-    /** Adds up one batch. The order of its tables depends on what apply has read, so the sum doesn't depend on any order. */
+    /**
+     * Sums the changes of one batch. The sum is order-independent, because the order of a batch's tables depends on
+     * which tables apply has read.
+     */
     private static final class Changes implements BufferedBatch.Target {
         private final CRC32C crc = new CRC32C();
         private long sum;

@@ -19,26 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all that one replica stores, in passes of small steps, and repairs what it can. Each step has a view of its own, so a
- * pass keeps no deleted rows on the disk. One thread calls {@link #step}; any thread may call the rest.
+ * Reads everything that one replica stores, in passes made of small steps, and repairs corruption when possible. Each
+ * step opens its own view, so a pass doesn't keep deleted rows on disk. One thread calls {@link #step}; any thread may
+ * call the other methods.
  */
 final class Scrub {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
     private static final long STEP_BYTES = 1 << 20;
 
-    /** What a row counts beside its bytes: small rows cost processor time rather than the disk's. */
+    /** A fixed cost per row, added to its size: small rows cost processor time rather than disk time. */
     private static final long ROW_BYTES = 256;
 
     private static final int TICKETS_MAX = 16;
 
-    /** How far a pass has come. Used by the thread that steps. */
+    /** The progress of one pass. Used by the thread that calls {@code step}. */
     private static final class Pass {
         private final long number;
 
-        /** Somebody waits for it: it isn't slowed down, and leaves the log out. */
+        /** An urgent pass has a waiting caller; it isn't throttled and skips the log. */
         private final boolean isUrgent;
 
-        /** What a reader had met when the pass began. */
+        /** The corruption that a reader had reported before the pass began, if any. */
         private final @Nullable String suspicion;
 
         private int table;
@@ -60,7 +61,7 @@ final class Scrub {
     private final Supplier<AuditSchedule> schedule;
 
     // Guarded by this.
-    /** The first pass that answers each ticket. */
+    /** For each ticket, the number of the first pass that can satisfy it. */
     private final Map<Long, Long> tickets = new HashMap<>();
 
     private @Nullable Pass pass;
@@ -82,13 +83,13 @@ final class Scrub {
         this.schedule = schedule;
     }
 
-    /** A reader has met damage. */
+    /** Records corruption that a reader has found, and requests an urgent pass. */
     synchronized void suspect(Throwable cause) {
         suspicion = String.valueOf(cause.getMessage());
         isUrgentPassWanted = true;
     }
 
-    /** Whether a pass that began after the first call with this ticket has left no damage. */
+    /** Whether a pass that began after the first call with this ticket has finished with no corruption left. */
     synchronized boolean isWhole(long ticket) {
         Long needed = tickets.get(ticket);
         if (needed == null) {
@@ -105,7 +106,7 @@ final class Scrub {
         return isUrgentPassWanted || (pass != null && pass.isUrgent);
     }
 
-    /** For how long a pass has been due; negative if it isn't yet. */
+    /** How long the next pass is overdue; negative if it isn't due yet. */
     synchronized long overdueNanos(long nowNanos) {
         AuditSchedule times = schedule.get();
         long restNanos =
@@ -113,7 +114,7 @@ final class Scrub {
         return nowNanos - idleSinceNanos - restNanos;
     }
 
-    /** What couldn't be repaired; empty if nothing. */
+    /** The corruption that couldn't be repaired; empty if none. */
     synchronized String damage() {
         return damage;
     }
@@ -130,7 +131,7 @@ final class Scrub {
         return repairedRows;
     }
 
-    /** Reads the next part. Returns the bytes that count for the scrub's rate. */
+    /** Reads the next part. Returns the number of bytes that count towards the scrub's rate limit. */
     long step() throws InterruptedException, IOException {
         Pass current = current();
         if (current.table < tables.size()) {
@@ -156,7 +157,7 @@ final class Scrub {
         return 0;
     }
 
-    /** A step has failed for another reason than damage: the pass begins again after a pause. */
+    /** Abandons the pass after a step failed for a reason other than corruption. The pass restarts after a delay. */
     synchronized void abandon() {
         pass = null;
         isUrgentPassWanted = false;
@@ -215,7 +216,7 @@ final class Scrub {
         }
     }
 
-    /** Each row that describes a large value must have one. */
+    /** Checks that a large value exists for each describing row. */
     private void findMissing(Pass current, Table table, View view, @Nullable Bytes end, Set<Bytes> present)
             throws InterruptedException {
         Table describing = repair.describing(table).orElse(null);
@@ -262,16 +263,16 @@ final class Scrub {
 
     private synchronized void end(Pass current, boolean isDown) {
         long nowNanos = System.nanoTime();
-        // A view from before a repair still shows the damage. Without a repair, the reader has met what a scrub can't
-        // see.
+        // A view opened before a repair still shows the corruption. If there was no repair, the reader has found
+        // corruption that a scrub can't detect.
         boolean isExplained = repairedRows > 0
                 && (current.repairedRows > 0
                         || nowNanos - repairedAtNanos < schedule.get().retry().toNanos());
         if (current.suspicion != null && !isExplained) {
             found(current, current.suspicion);
         }
-        // What has stopped the replica may be damage that no scrub sees: it counts until a repair, or until the replica
-        // runs.
+        // The replica may have been stopped by corruption that no scrub detects, so the damage stays recorded until a
+        // repair or until the replica runs again.
         if (!current.hasFoundDamage && (damage.isEmpty() || isExplained || !isDown)) {
             damage = "";
             lastCleanPass = current.number;

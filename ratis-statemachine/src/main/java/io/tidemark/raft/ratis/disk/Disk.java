@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 
-/** What makes files durable, and has room for them. Tests give one that fails, or is full. */
+/** The disk operations for fsync and free space. Tests substitute a disk that fails or is full. */
 public interface Disk {
     Disk REAL = DurableFiles::sync;
 
-    /** Makes a file's content durable, or the names in a directory. */
+    /** Fsyncs a file's content or a directory's entries. */
     void sync(Path path) throws IOException;
 
-    /** Called by a log's thread before each sync of that log, which Ratis does itself. */
+    /** Called by a log's writer thread before each fsync of that log, which Ratis performs itself. */
     default void beforeLogSync(Path log) throws IOException {}
 
-    /** How much may still be written to a file system. */
+    /** The usable space of a file system. */
     default long freeBytes(FileStore files) throws IOException {
         return files.getUsableSpace();
     }

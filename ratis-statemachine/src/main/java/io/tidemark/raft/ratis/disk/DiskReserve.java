@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps room on the disk for acks, deletions and elections, which must go on when it is full: deletions make room. New
- * messages are refused while little is free. Where others' files take that little, too, the reserve's own file is deleted.
+ * Reserves disk space for acks, deletions and elections, which must keep working on a full disk because deletions free
+ * space. New messages are rejected while free space is low. If other files use up the remaining space too, the reserve
+ * file is deleted.
  */
 public final class DiskReserve {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
@@ -21,7 +22,10 @@ public final class DiskReserve {
     private static final long FILE_BYTES_MIN = 2L << 20;
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** More than the store's write buffer: after a flush that found no room, RocksDB takes nothing until that much is free. */
+    /**
+     * Larger than the store's write buffer: after a flush fails for lack of space, RocksDB rejects writes until that
+     * much is free.
+     */
     private static final long GROWN_BYTES_MAX = 96L << 20;
 
     private final Path file;
@@ -29,7 +33,7 @@ public final class DiskReserve {
     private final Disk disk;
     private final long fileBytes;
 
-    /** What the file grows to, by a chunk at each look, so that no start waits for it. */
+    /** The file's final size. The file grows by one chunk per check, so that startup doesn't wait for it. */
     private final long grownBytes;
 
     private volatile boolean full;
@@ -49,13 +53,13 @@ public final class DiskReserve {
         return full;
     }
 
-    /** How much of the disk is free, a moment ago; 0 while new messages are refused. Any thread. */
+    /** The free space at the last check; 0 while new messages are refused. Any thread. */
     public long freeBytes() {
         return full ? 0 : freeBytes;
     }
 
-    /** Looks how much is free, every second. One thread at a time. */
-    public void look(boolean storeFails) throws IOException {
+    /** Checks the free space and updates the reserve. Called every second, by one thread at a time. */
+    public void check(boolean storeFails) throws IOException {
         long free = disk.freeBytes(store);
         freeBytes = free;
         boolean held = Files.exists(file);
@@ -76,7 +80,7 @@ public final class DiskReserve {
         }
     }
 
-    /** Written rather than only made long: a file without blocks reserves nothing, nor do zeros where files are compressed. */
+    /** Writes random data: a sparse file reserves nothing, and neither do zeros on a compressing file system. */
     private void allocate() throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             ByteBuffer noise = ByteBuffer.allocate(CHUNK_BYTES);

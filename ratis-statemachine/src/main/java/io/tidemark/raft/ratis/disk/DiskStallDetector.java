@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a leader's own disk hangs. Ratis commits nothing that the leader hasn't written itself, and its heartbeats go
- * on without the disk: so the group would stand still for as long as the disk does, although all others work. One thread at
- * a time.
+ * Detects that a leader's own disk has stalled. Ratis commits only entries that the leader has written itself, and
+ * heartbeats continue without the disk, so the group would be blocked for the whole stall even though all other members
+ * work. Used by one thread at a time.
  */
 public final class DiskStallDetector {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -22,10 +22,10 @@ public final class DiskStallDetector {
     private boolean behind;
 
     /**
-     * Who should lead instead; null while the leader's disk keeps up, and where the others are no majority without it. After
-     * an answer the patience begins anew.
+     * The follower that should take over. Null while the leader's disk keeps up, or if the other voters don't form a
+     * majority without the leader. The timeout restarts after each non-null result.
      *
-     * @param flushed the last entry that the leader has written itself
+     * @param flushed the last index that the leader has written itself
      */
     public @Nullable Follower successor(long flushed, List<Follower> followers, long nowNanos) {
         List<Follower> foremost = foremostFirst(followers);

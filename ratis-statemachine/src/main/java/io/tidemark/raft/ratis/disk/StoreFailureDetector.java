@@ -10,13 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when the store fails though the disk is sound. RocksDB takes nothing more after some errors, however long they
- * are over, and it can't be opened again below groups that run: only a new start of the node helps. One thread at a time.
+ * Detects that the store keeps failing although the disk is healthy. After some errors RocksDB rejects all writes, even
+ * long after the cause is gone, and it can't be reopened while groups are running, so only a restart of the node helps.
+ * Used by one thread at a time.
  */
 public final class StoreFailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFailureDetector.class);
 
-    /** Once there is room again, RocksDB goes on by itself within five seconds. */
+    /** RocksDB resumes automatically within five seconds once space is free again. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Store store;
@@ -24,7 +25,7 @@ public final class StoreFailureDetector {
     private final Disk disk;
     private final DiskReserve reserve;
 
-    /** Whether the log says that the store fails. */
+    /** Whether the store's failure has been logged. */
     private boolean isSaid;
 
     private boolean isSound;
@@ -38,7 +39,7 @@ public final class StoreFailureDetector {
         this.reserve = reserve;
     }
 
-    /** Whether only a new start helps. Tries a failing store again. */
+    /** Whether only a restart can fix the store. Retries the flush of a failing store. */
     public boolean isLost(long nowNanos) {
         if (!store.isFailing() || isFixed()) {
             isSound = false;

@@ -9,11 +9,11 @@ import io.tidemark.storage.WriteBatch;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * What a range holds: everything up to an entry.
+ * The last log entry whose changes a range contains.
  *
- * @param index -1 for nothing
- * @param timeNanos the log's time at that entry
- * @param groupNumber the number that the group's entries carry; 0 where none is known yet
+ * @param index -1 if no entry is applied
+ * @param timeNanos the log time at that entry
+ * @param groupNumber the number that the group's entries carry; 0 if it isn't known yet
  */
 public record AppliedPosition(long index, long term, long timeNanos, long groupNumber) {
     public static final AppliedPosition NOTHING = new AppliedPosition(-1, 0, 0, 0);
@@ -21,7 +21,7 @@ public record AppliedPosition(long index, long term, long timeNanos, long groupN
     private static final Bytes KEY = Bytes.utf8("applied");
     private static final int VERSION = 1;
 
-    /** Whether the range holds an entry, an install, or the seed that its group began with. */
+    /** Whether the range contains an applied entry, an installed snapshot, or its group's seed. */
     public static boolean isBegun(Reads reads) {
         return reads.get(RaftTables.GROUP_STATE, KEY) != null;
     }

@@ -2,19 +2,22 @@ package io.tidemark.raft.ratis.log;
 
 import java.util.concurrent.TimeUnit;
 
-/** When the store is to be flushed: until then the logs keep their entries, and a start applies them again. One thread at a time. */
+/**
+ * Decides when to flush the store. Until a flush, the logs keep their entries and a restart replays them. Used by one
+ * thread at a time.
+ */
 public final class FlushSchedule {
     private static final long AT_BYTES = 64 << 20;
 
-    /** A start after a crash applies them again, however small they are. */
+    /** Bounds the number of entries that are replayed after a crash, however small they are. */
     private static final long AT_ENTRIES = 20_000;
 
     private static final long AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Behind a burst, so much of a log isn't left on the disk for a minute. */
+    /** After a burst, flush immediately if more than this is unflushed, so that the log can be purged. */
     private static final long AFTER_BURST_BYTES = 16 << 20;
 
-    /** A burst has ended once less than this is applied between two looks. */
+    /** A burst is over once less than this is applied between two checks. */
     private static final long CALM_BYTES = 256 << 10;
 
     private long flushedAtNanos;
@@ -26,11 +29,11 @@ public final class FlushSchedule {
     }
 
     /**
-     * Asked about once a second.
+     * Called about once a second.
      *
-     * @param entries applied and not flushed
-     * @param heldBytes what the store holds in memory only
-     * @param appliedBytes of all entries that were ever applied
+     * @param entries the number of entries that are applied but not flushed
+     * @param heldBytes the store's unflushed bytes
+     * @param appliedBytes the total size of all entries applied so far
      */
     public boolean isDue(long entries, long heldBytes, long appliedBytes, long nowNanos) {
         boolean isCalm = appliedBytes - bytesAtLook < CALM_BYTES;
@@ -39,7 +42,7 @@ public final class FlushSchedule {
         return entries > AT_ENTRIES || entries > 0 && (isMuch || nowNanos - flushedAtNanos > AFTER_NANOS);
     }
 
-    /** @param appliedBytes as they were when the flush began */
+    /** @param appliedBytes the total when the flush began */
     public void flushed(long appliedBytes, long nowNanos) {
         bytesAtFlush = appliedBytes;
         flushedAtNanos = nowNanos;

@@ -24,24 +24,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node keeps of its groups beside the store.
+ * The files that this node keeps for its groups outside the store.
  *
  * <pre>
  * groups/ID/current/     Ratis' log, raft-meta (term and vote) and raft-meta.conf
- * groups/ID/staged       there where the member joined a running group: the note doesn't say who its members are
- * groups/ID/reached      an entry that the log has held: see {@link LogEndMarker}
- * groups/ID/distrusted   there after the log has failed: what can be read of it may not be on the disk
- * groups/ID/damaged      there where the content can't be read, with the reason: the member doesn't start any more
- * notes/ID               the members that the group was formed with, empty for a member that joined; written once, kept
+ * groups/ID/staged       present if the member joined a running group; notes/ID then lists no members
+ * groups/ID/reached      an index that the log has contained: see {@link LogEndMarker}
+ * groups/ID/distrusted   present after a log I/O failure: data that can be read from the log may not be on disk
+ * groups/ID/damaged      present if the content is unreadable, with the reason; the member no longer starts
+ * notes/ID               the group's initial members, or none for a member that joined; written once, and kept
  *                        until the member leaves or the group is destroyed
- * votes/ID               raft-meta of a member that has left: a later one begins from it
- * evidence/              what is kept of members that differed from the others; written by the audit
- * scan/                  empty: what Ratis scans for groups when it is built
- * port                   the port that was drawn
+ * votes/ID               raft-meta of a member that has left; a later member starts from it
+ * evidence/              diagnostic data of members that diverged from the others; written by the audit
+ * scan/                  empty; the directory that Ratis scans for groups when its server is built
+ * port                   the automatically chosen Raft port
  * </pre>
  *
- * A note without its directory means that a log was lost: then no member starts here under that peer id, neither as a
- * founder nor to be staged, until it has left a group that others have taken it out of.
+ * <p>A file in {@code notes} without its group directory means that a log was lost. No member of that group then starts
+ * here under the same peer id, whether as an initial or a joining member, until the group has removed the old member
+ * and that member has left.
  */
 public final class GroupFiles {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFiles.class);
@@ -64,8 +65,8 @@ public final class GroupFiles {
             for (Path part : List.of(groups, notes, votes, scan)) {
                 Files.createDirectories(part);
             }
-            // A process that was killed may have left names that are seen, and aren't durable: the node's identity,
-            // too.
+            // A killed process may have left directory entries that are visible but not durable, including the node's
+            // identity file.
             for (Path part : List.of(groups, notes, votes, directory, directory.resolve(".."))) {
                 DurableFiles.sync(part);
             }
@@ -82,7 +83,7 @@ public final class GroupFiles {
         return scan;
     }
 
-    /** Ratis' files of a group. */
+    /** The directory of a group's Ratis files. */
     public Path log(GroupId id) {
         return groups.resolve(id.toString()).resolve("current");
     }
@@ -92,14 +93,14 @@ public final class GroupFiles {
     }
 
     /**
-     * Removes Ratis' lock of a group that isn't open here: a division that failed to start never releases it. No other
-     * process can hold it, since the store has a lock of its own.
+     * Removes Ratis' lock file for a group that isn't open here; a division that failed to start never releases it. No
+     * other process can hold the lock, because the store has its own.
      */
     public void unlock(GroupId id) throws IOException {
         Files.deleteIfExists(groups.resolve(id.toString()).resolve("in_use.lock"));
     }
 
-    /** The port that was drawn; 0 where none was, or its file is damaged. */
+    /** The automatically chosen port; 0 if none was recorded or its file is corrupt. */
     public int portDrawn() throws IOException {
         String noted = Files.exists(port) ? text(port).strip() : "";
         int number = noted.matches("[0-9]{4,5}") ? Integer.parseInt(noted) : 0;
@@ -122,10 +123,11 @@ public final class GroupFiles {
     }
 
     /**
-     * Makes the group's directory where it isn't there.
+     * Creates the group's directory if it doesn't exist.
      *
-     * @param initialMembers empty for a member that joins
-     * @throws DamagedGroupException where the member was here before and its log is gone, or its content is damaged
+     * @param initialMembers empty for a joining member
+     * @throws DamagedGroupException if the member existed here before and its log is gone, or if its content is marked
+     *     as damaged
      */
     public void prepare(GroupId id, List<Peer> initialMembers) throws IOException {
         Path directory = groups.resolve(id.toString());
@@ -140,7 +142,8 @@ public final class GroupFiles {
         Path staged = directory.resolve("staged");
         if (!Files.exists(note)) {
             if (initialMembers.isEmpty() && !Files.exists(staged)) {
-                // Power was cut between the directory and the note: nothing was ever in it.
+                // Power was lost after the directory was created but before the notes file was written, so the log was
+                // never used.
                 DurableFiles.write(staged, "");
             }
             List<Peer> noted = Files.exists(staged) ? List.of() : initialMembers;
@@ -148,17 +151,20 @@ public final class GroupFiles {
         }
     }
 
-    /** Whether the member joined a running group, in contrast to founding it. */
+    /** Whether the member joined a running group rather than being one of its initial members. */
     public boolean hasJoined(GroupId id) {
         return Files.exists(groups.resolve(id.toString()).resolve("staged"));
     }
 
-    /** With whom the group was formed: nobody for a member that joined. Empty where the note is damaged. */
+    /**
+     * The group's initial members: an empty list for a member that joined, and an empty optional if the file is
+     * corrupt.
+     */
     public Optional<List<Peer>> initialMembers(GroupId id) throws IOException {
         return hasJoined(id) ? Optional.of(List.of()) : InitialMembersFile.parse(text(notes.resolve(id.toString())));
     }
 
-    /** Reads a file whose bytes may be damaged, and no UTF-8 any more. */
+    /** Reads a file that may be corrupt and no longer valid UTF-8. */
     static String text(Path file) throws IOException {
         return new String(DurableFiles.read(file), StandardCharsets.UTF_8);
     }
@@ -167,22 +173,22 @@ public final class GroupFiles {
         return Files.exists(groups.resolve(id.toString()).resolve("damaged"));
     }
 
-    /** The member can't start any more until it has left. */
+    /** Durably marks the member as damaged. It can't start again until it has left the group. */
     public void noteDamage(GroupId id, String reason) throws IOException {
         DurableFiles.write(groups.resolve(id.toString()).resolve("damaged"), reason);
     }
 
     /**
-     * Notes that a write or a sync of the log has failed. The kernel then takes its pages for written, and shows them to
-     * readers, until it drops them.
+     * Records that a write or fsync of the log has failed. After such a failure the kernel treats the pages as written,
+     * and serves them to readers until it evicts them.
      *
-     * @return false where that was known
+     * @return false if the log was already distrusted
      */
     public boolean distrustLog(GroupId id) {
         return distrusted.add(id);
     }
 
-    /** Lets the next process know of {@link #distrustLog}. Waits for the disk. */
+    /** Persists the effect of {@link #distrustLog} for the next process. Blocks on disk I/O. */
     public void keepDistrust(GroupId id) {
         if (!distrusted.contains(id) || Files.exists(distrustNote(id))) {
             return;
@@ -207,7 +213,7 @@ public final class GroupFiles {
         return groups.resolve(id.toString()).resolve("distrusted");
     }
 
-    /** Keeps the term and the vote, where they can be read, and removes the rest. */
+    /** Keeps the term and the vote, if they are readable, and deletes the group's other files. */
     public void leave(GroupId id) throws IOException {
         if (holds(id)) {
             keepVote(id);
@@ -223,12 +229,14 @@ public final class GroupFiles {
             DurableFiles.write(
                     votes.resolve(id.toString()), RaftMeta.read(log(id)).text());
         } catch (DamagedGroupException e) {
-            // The others took this member out before it leaves: no vote that it gave counts any more.
+            // The group removed this member before it leaves, so none of its votes counts any more.
             LOG.warn("a member leaves without its term and vote group={} cause={}", id, e.getMessage());
         }
     }
 
-    /** Removes everything; the note last, so that an interrupted removal stays visible. */
+    /**
+     * Deletes all of the group's files. The notes file is deleted last, so that an interrupted removal can be detected.
+     */
     public void destroy(GroupId id) throws IOException {
         deleteTree(groups.resolve(id.toString()));
         DurableFiles.sync(groups);
@@ -270,7 +278,7 @@ public final class GroupFiles {
         }
     }
 
-    /** Whether a name is a group's id in text. */
+    /** Whether the name is the text form of a group id. */
     public static boolean isGroup(String name) {
         return GROUP_NAME.matcher(name).matches();
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-/** The members that a group was formed with, as text: a line with a checksum (since format 6), then a line for each. */
+/** The text format of a group's initial members: a checksum line (since format 6), then one line per member. */
 public final class InitialMembersFile {
     private static final String CHECKSUM = "crc32c=";
     private static final Pattern MEMBER = Pattern.compile("(.+~\\S+) (\\S+) (VOTER|LISTENER)");
@@ -25,7 +25,10 @@ public final class InitialMembersFile {
         return heading(lines) + lines;
     }
 
-    /** Empty where the note is damaged: some of the founders would take themselves for a majority. */
+    /**
+     * Empty if the file is corrupt. A partial list would let a subset of the initial members consider itself a
+     * majority.
+     */
     public static Optional<List<Peer>> parse(String text) {
         String rest = text.substring(text.indexOf('\n') + 1);
         String lines = text.startsWith(heading(rest)) ? rest : text;

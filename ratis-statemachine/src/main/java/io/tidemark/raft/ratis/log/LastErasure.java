@@ -8,10 +8,11 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 
 /**
- * A group's last entry that has erased something, as a row of its content: so a snapshot and a new leader know of it too.
+ * The index of a group's last entry that erased data. Stored as a row of the content, so that it reaches snapshots and
+ * new leaders too.
  *
  * @param index 0 for none
- * @param paddedIndex the last such entry that {@code LogPadding} has followed
+ * @param paddedIndex the last erasing entry for which {@code LogPadding} has completed
  */
 public record LastErasure(long index, long paddedIndex) {
     public static final LastErasure NOTHING = new LastErasure(0, 0);

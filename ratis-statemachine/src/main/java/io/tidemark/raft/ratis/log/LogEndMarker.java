@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out that a log has lost its end, which looks like a log that never got further. A file beside it names an entry that
- * the member has applied. That entry was synced in the log before, so the file needs no sync: whatever a power cut leaves of it
- * is true, or fails its checksum and says nothing. One for each opening of the log; any thread.
+ * Detects that a log has lost its tail, which would otherwise look like a log that never grew further. A file next to
+ * the log records an index that the member has applied. That entry was already synced in the log, so the file needs no
+ * fsync: after a power loss it is either correct, or fails its checksum and is ignored. There is one instance per
+ * opening of the log. Thread-safe.
  */
 public final class LogEndMarker {
     private static final Logger LOG = LoggerFactory.getLogger(LogEndMarker.class);
@@ -23,7 +24,7 @@ public final class LogEndMarker {
     private volatile boolean isLost;
     private long noted;
 
-    /** @param held the last entry that the log or the store holds */
+    /** @param held the last index in the log or the store */
     public LogEndMarker(Path file, long held) throws IOException {
         this.file = file;
         noted = Files.exists(file) ? decode(DurableFiles.read(file)) : -1;
@@ -40,12 +41,12 @@ public final class LogEndMarker {
         }
     }
 
-    /** Whether the member lacked committed entries when it was opened, and wasn't seen to catch up since. */
+    /** Whether the member lacked committed entries when it was opened and hasn't been seen to catch up since. */
     public boolean isLost() {
         return isLost;
     }
 
-    /** May wait for the disk. */
+    /** May block on disk I/O. */
     public synchronized void note(long appliedIndex, boolean hasCaughtUp) {
         if (appliedIndex <= noted && !(isLost && hasCaughtUp)) {
             return;
@@ -59,7 +60,10 @@ public final class LogEndMarker {
         }
     }
 
-    /** Makes the file where it is missing. {@link #note} never does, since the group's directory may be going meanwhile. */
+    /**
+     * Creates the file if it is missing. {@link #note} never creates it, because the group's directory may be deleted
+     * concurrently.
+     */
     private void prepare() {
         try {
             Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);

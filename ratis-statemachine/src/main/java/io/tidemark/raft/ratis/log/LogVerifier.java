@@ -18,25 +18,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges a group's log before Ratis opens it, since Ratis would either refuse to start or cut off acknowledged entries
- * behind a flipped bit.
+ * Verifies and repairs a group's log before Ratis opens it. After a flipped bit, Ratis would either refuse to start or
+ * truncate the acknowledged entries that follow.
  *
  * <ul>
- *   <li>Bad bytes at or below the durable applied index harm nothing: the log is made to begin behind them.
- *   <li>Bad bytes above it, and at or below a commit index that an entry behind them carries: acknowledged data is
- *       damaged. Nothing is changed, and the member must not start.
- *   <li>A file with an unknown header or an unreadable sector is never cut: the member doesn't start, unless the store holds
- *       all of that file.
- *   <li>Anything else is the torn tail of a last, unsynced write, and is cut, even where valid entries follow.
- *   <li>A log that ends before the applied index, as after an install, is dropped: Ratis would append nothing behind the gap.
- *   <li>A last entry of a later term than {@code raft-meta} knows raises that term.
+ *   <li>Corruption at or below the durable applied index is harmless: the log is rewritten to start after it.
+ *   <li>Corruption above that index, but at or below the commit index recorded in a later entry, affects acknowledged
+ *       data. Nothing is changed, and the member must not start.
+ *   <li>A file with an unknown header or an unreadable sector is never truncated: the member doesn't start, unless the
+ *       store contains all entries of that file.
+ *   <li>Any other corruption is the torn tail of a final, unsynced write, and is truncated even if valid entries
+ *       follow.
+ *   <li>A log that ends before the applied index, for example after a snapshot install, is deleted: Ratis would not
+ *       append after the gap.
+ *   <li>If the last entry has a higher term than {@code raft-meta}, the term in that file is raised.
  * </ul>
  *
- * An entry found behind bad bytes counts only with the group's number and a commit index below its own index.
+ * <p>An entry found after corrupt bytes counts only if it has the group's number and a commit index below its own
+ * index.
  *
- * <p>Ratis takes whatever it reads for durable. But after the death of a process the kernel also shows what was written and
- * never synced: so everything that stays is synced here. After a failed sync, that isn't enough, because the kernel holds
- * the pages for written: they are written again, to another file.
+ * <p>Ratis assumes that everything it reads is durable. After a process crash, however, the kernel also serves data
+ * that was written but never synced, so this class syncs all remaining files. After a failed fsync that isn't enough,
+ * because the kernel treats the pages as written; such segments are rewritten to a new file.
  */
 public final class LogVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(LogVerifier.class);
@@ -47,9 +50,9 @@ public final class LogVerifier {
     private final Disk disk;
 
     /**
-     * @param current the group's directory of logs
-     * @param appliedIndex the index that the store holds durably; -1 for none
-     * @param groupNumber the number that the group's entries carry; 0 where the store doesn't know it
+     * @param current the group's log directory
+     * @param appliedIndex the index that is durable in the store; -1 for none
+     * @param groupNumber the number that the group's entries carry; 0 if the store doesn't know it
      */
     public LogVerifier(Path current, long appliedIndex, long groupNumber, Disk disk) {
         this.current = current;
@@ -59,14 +62,14 @@ public final class LogVerifier {
     }
 
     /**
-     * Repairs what may be repaired, and makes durable what is left.
+     * Repairs the log as far as is safe, and makes the remainder durable.
      *
-     * @param distrusted whether a write or a sync of this log has failed since it was opened last
-     * @return the index of the last entry; -1 where there is none
+     * @param distrusted whether a write or fsync of this log has failed since it was last opened
+     * @return the index of the last entry; -1 if there is none
      */
     public long examine(boolean distrusted) throws IOException {
         RaftMeta meta = RaftMeta.read(current);
-        // Each round either finds the log sound or makes it shorter.
+        // Each iteration either finds the log intact or shortens it.
         for (boolean sound = false; !sound; ) {
             try {
                 checkHeaders();
@@ -85,7 +88,7 @@ public final class LogVerifier {
         return last.map(Found::index).orElse(-1L);
     }
 
-    /** An unreadable sector is damage, but no torn tail: it may be readable again later. */
+    /** An unreadable sector is corruption but not a torn tail: it may become readable again. */
     private void dropUpTo(SegmentFile.UnreadableException unreadable) throws IOException {
         if (unreadable.segment.end() > appliedIndex) {
             throw new DamagedGroupException(String.valueOf(unreadable.getMessage()));
@@ -96,7 +99,7 @@ public final class LogVerifier {
                 .toList());
     }
 
-    /** A header is synced before any entry is written after it, so one that is unknown is no torn tail. */
+    /** A header is synced before any entry is written after it, so an unknown header is not a torn tail. */
     private void checkHeaders() throws IOException {
         for (SegmentFile segment : SegmentFile.list(current)) {
             SegmentFile.Header header = segment.header();
@@ -113,7 +116,7 @@ public final class LogVerifier {
 
     private void makeDurable(boolean distrusted) throws IOException {
         for (SegmentFile segment : SegmentFile.list(current)) {
-            // The store holds what the segments before that one do.
+            // Earlier segments aren't rewritten, because the store already contains their entries.
             if (distrusted && (segment.isOpen() || segment.end() > appliedIndex)) {
                 writeAgain(segment);
             } else {
@@ -130,7 +133,7 @@ public final class LogVerifier {
             disk.sync(draft);
             Files.move(draft, segment.path(), StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(draft); // On a full disk, half a copy would keep the room that others need.
+            Files.deleteIfExists(draft); // On a full disk, a partial copy would occupy space that others need.
         }
     }
 
@@ -156,7 +159,7 @@ public final class LogVerifier {
                     + appliedIndex + " are in the store");
         }
         if (bad) {
-            judge(segments, found, expected);
+            verify(segments, found, expected);
         } else if (expected <= appliedIndex) {
             LOG.info(
                     "log ends before the content, and is dropped log={} last={} applied={}",
@@ -175,8 +178,8 @@ public final class LogVerifier {
         DurableFiles.sync(current);
     }
 
-    /** @param bad the first index without a valid entry, where there should be one or the log's clean end */
-    private void judge(List<SegmentFile> segments, List<Found> sound, long bad) throws IOException {
+    /** @param bad the first index that has neither a valid entry nor the log's clean end */
+    private void verify(List<SegmentFile> segments, List<Found> sound, long bad) throws IOException {
         List<Found> behind = behind(segments, bad);
         if (bad <= appliedIndex) {
             for (Found entry : behind) {
@@ -205,7 +208,7 @@ public final class LogVerifier {
         }
     }
 
-    /** Valid entries with an index above {@code bad}, in the order of the files. */
+    /** The valid entries with an index above {@code bad}, in file order. */
     private static List<Found> behind(List<SegmentFile> segments, long bad) throws IOException {
         List<Found> behind = new ArrayList<>();
         for (SegmentFile segment : segments) {
@@ -230,7 +233,7 @@ public final class LogVerifier {
         return committed;
     }
 
-    /** Makes a log that begins with this entry; an interruption leaves a log with the same verdict. */
+    /** Rewrites the log to start with this entry. If interrupted, the next verification reaches the same decision. */
     private void beginAt(List<SegmentFile> segments, Found entry) throws IOException {
         SegmentFile source = entry.segment();
         Path draft = current.resolve("rewritten.tmp");

@@ -14,14 +14,14 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' properties, where ours differ from its defaults. */
+/** The Ratis properties that differ from its defaults. */
 public final class RatisSettings {
-    /** The largest entry that Ratis takes. */
+    /** The largest entry that Ratis accepts. */
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     public static final int SEGMENT_BYTES_MAX = 4 << 20;
 
-    /** So many of a log's last entries are never purged. */
+    /** The number of entries at the end of a log that are never purged. */
     public static final int PRESERVED_ENTRIES = 16;
 
     static final long ELECTION_TIMEOUT_MIN_MILLIS = 400;
@@ -52,28 +52,30 @@ public final class RatisSettings {
         Rpc.setFirstElectionTimeoutMax(properties, millis(1000));
         Rpc.setRequestTimeout(properties, millis(3000));
         Rpc.setSlownessTimeout(properties, millis(10_000));
-        // A timer that fires this late means too little CPU, not a dead leader. An election would only add load.
+        // A timer that fires this late indicates CPU starvation, not a dead leader. An election would only add load.
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(100));
-        // A paused process would close its server for good.
+        // Otherwise Ratis would close its server permanently after a long process pause.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(5000));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2000));
         RaftServerConfigKeys.setStagingCatchupGap(properties, 16);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(30_000));
-        // No request is repeated under its call id.
+        // No request is ever retried with the same call id.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(100));
     }
 
     private static void log(RaftProperties properties) {
-        // Entries stay in memory until their segment is finished and unneeded. If they outlived the young
-        // generation, the collector would copy all that is published, and the heap would grow with the rate.
+        // Entries stay in memory until their segment is closed and no longer needed. If they outlived the young
+        // generation, the garbage collector would copy all published data, and the heap would grow with the publish
+        // rate.
         long segmentBytes = Runtime.getRuntime().maxMemory() / SEGMENTS_PER_HEAP;
         Log.setSegmentSizeMax(
                 properties, SizeInBytes.valueOf(Math.max(512 << 10, Math.min(SEGMENT_BYTES_MAX, segmentBytes))));
         Log.setSegmentCacheNumMax(properties, 0);
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
-        // A hand-over between threads for each append: it pays for many small ones in flight, not for few large ones.
+        // Composing costs a thread hand-off per append. That pays off for many small appends in flight, not for a few
+        // large ones.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.setForceSyncNum(properties, 4096);
         Log.setQueueElementLimit(properties, 1024);
@@ -81,7 +83,7 @@ public final class RatisSettings {
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
         Log.setLogMetadataEnabled(properties, false);
-        // Behind the log doctor, which knows what may be cut.
+        // Safe because LogVerifier has already decided which entries may be truncated.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgePreservationLogNum(properties, PRESERVED_ENTRIES);

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
-/** The one version of Ratis whose files the log doctor reads, and whose defects the patches mend. */
+/**
+ * Checks for the only supported Ratis version: the one whose files {@code LogVerifier} reads and whose defects the
+ * patches fix.
+ */
 public final class RatisVersion {
     static final String SUPPORTED = "3.3.0";
 

@@ -10,8 +10,9 @@ import org.apache.ratis.server.raftlog.segmented.LogWorker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes durable which files a log consists of. Ratis (3.3.0) syncs what it writes into a segment, but neither a new segment's
- * name, nor that it has deleted or shortened others. It writes to a new one after each of these. Used by the log's thread.
+ * Makes changes to a log's set of segment files durable. Ratis 3.3.0 syncs the data that it writes to a segment, but
+ * not the directory entry of a new segment, nor the deletion or truncation of other segments. After each of these it
+ * writes to a newly opened file, which triggers the sync here. Used by the log's writer thread.
  */
 public final class SegmentDirectorySync {
     private final Path directory;
@@ -19,18 +20,18 @@ public final class SegmentDirectorySync {
     private final Supplier<@Nullable Division> division;
     private @Nullable LogWorker worker;
 
-    /** What Ratis wrote to at the last sync. */
+    /** The file that Ratis was writing to at the last sync. */
     private @Nullable Object synced;
 
-    /** @param division gives null once it is being closed */
+    /** @param division returns null once the division is closing */
     public SegmentDirectorySync(Path directory, Disk disk, Supplier<@Nullable Division> division) {
         this.directory = directory;
         this.disk = disk;
         this.division = division;
     }
 
-    /** Before entries count as durable. */
-    @SuppressWarnings("ReferenceEquality") // Each opened file has an object of its own.
+    /** Must be called before entries count as durable. */
+    @SuppressWarnings("ReferenceEquality") // Each opened file has its own object.
     public void keep() throws IOException {
         disk.beforeLogSync(directory);
         Object written = written();

@@ -21,9 +21,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of Ratis' log: the header, then entries as length (varint), protobuf and CRC-32C over both, then zeros.
+ * One segment file of a Ratis log: a header, the entries, then zeros. Each entry is a length (varint), a protobuf
+ * message, and a CRC-32C over both.
  *
- * @param end last index, or {@link #OPEN} for the segment that is being written
+ * @param end the last index, or {@link #OPEN} for the segment that is being written
  */
 public record SegmentFile(Path path, long start, long end) {
     static final long OPEN = Long.MAX_VALUE;
@@ -36,8 +37,8 @@ public record SegmentFile(Path path, long start, long end) {
     /**
      * A valid entry.
      *
-     * @param size with length and checksum
-     * @param groupNumber 0 where it isn't one of ours (a configuration)
+     * @param size including length and checksum
+     * @param groupNumber 0 for Ratis' own entries (configurations)
      */
     public record Found(
             SegmentFile segment, long index, long term, int offset, int size, long groupNumber, long commitIndex) {}
@@ -74,11 +75,11 @@ public record SegmentFile(Path path, long start, long end) {
         return end == OPEN;
     }
 
-    /** What a file begins with. */
+    /** The kind of header at the start of a file. */
     enum Header {
-        /** Also what a power cut leaves of it. */
+        /** The expected header, or the part of it that a power loss has left. */
         KNOWN,
-        /** Ratis' own, of another version of its format. */
+        /** A Ratis header of another format version. */
         OTHER_VERSION,
         UNKNOWN
     }
@@ -92,7 +93,7 @@ public record SegmentFile(Path path, long start, long end) {
         return differs == HEADER.length - 1 ? Header.OTHER_VERSION : Header.UNKNOWN;
     }
 
-    /** Adds the entries up to the first bad byte; true where there is none. */
+    /** Adds the entries up to the first corrupt byte; returns true if the file has no corruption. */
     public boolean read(List<Found> into) throws IOException {
         byte[] file = content();
         int length = Math.min(file.length, HEADER.length);
@@ -108,7 +109,7 @@ public record SegmentFile(Path path, long start, long end) {
         return isZero(file, offset) && (isOpen() || index == end + 1);
     }
 
-    /** Adds the valid entries from an index on, wherever they stand in the file. */
+    /** Adds all valid entries from the given index on, wherever they are in the file. */
     void search(long fromIndex, List<Found> into) throws IOException {
         byte[] file = content();
         for (int offset = HEADER.length; offset < file.length; ) {
@@ -124,7 +125,7 @@ public record SegmentFile(Path path, long start, long end) {
         }
     }
 
-    /** Writes a segment that begins with the entry at an offset, synced. */
+    /** Writes and syncs a new segment that starts with the entry at the offset. */
     void copyFrom(int offset, Path target) throws IOException {
         byte[] file = content();
         try (FileOutputStream out = new FileOutputStream(target.toFile())) {
@@ -134,7 +135,7 @@ public record SegmentFile(Path path, long start, long end) {
         }
     }
 
-    /** Writes all of it anew, without a sync. */
+    /** Copies the whole file, without an fsync. */
     void copyTo(Path target) throws IOException {
         Files.write(target, content());
     }
@@ -143,7 +144,10 @@ public record SegmentFile(Path path, long start, long end) {
         return readUpTo(Integer.MAX_VALUE);
     }
 
-    /** Not through a channel: for that, each thread that has read a segment would keep direct memory of its size. */
+    /**
+     * Avoids a channel, because each thread that read a segment through one would keep a direct buffer of the segment's
+     * size.
+     */
     private byte[] readUpTo(int bytes) throws IOException {
         try (FileInputStream in = new FileInputStream(path.toFile())) {
             try {
@@ -154,7 +158,7 @@ public record SegmentFile(Path path, long start, long end) {
         }
     }
 
-    /** The file opens, but the disk doesn't give its bytes. */
+    /** The file can be opened, but reading it fails. */
     static final class UnreadableException extends IOException {
         final transient SegmentFile segment;
 
@@ -177,7 +181,7 @@ public record SegmentFile(Path path, long start, long end) {
                 break;
             }
         }
-        // Every entry has a term, its first field: cheap to see before the checksum is computed.
+        // Every entry starts with its term field, which is a cheap check before computing the checksum.
         if (length <= 0
                 || length > RatisSettings.ENTRY_BYTES_MAX
                 || length > file.length - at - 4

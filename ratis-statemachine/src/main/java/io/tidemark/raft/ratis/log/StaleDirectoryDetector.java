@@ -25,20 +25,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out that this node's directory is an older copy, which lacks what the node has acknowledged since. Each start draws a
- * number, whose low bits count up while the node runs, and keeps it in the file {@code runs}; nodes remember each other's last
- * numbers, and say them on each new connection, before any vote. A node that hears of a run of its own which its directory
- * doesn't know, or not that far, is outdated. The file of that name says so, and lists the groups that have caught up, until
- * all have. Any thread.
+ * Detects that this node's directory is a stale copy, which lacks entries that the node has acknowledged since the copy
+ * was made.
+ *
+ * <p>Each start of the node (a run) picks a random run number, whose low bits count up while the node runs, and stores
+ * it in the file {@code runs}. Nodes remember each other's latest run numbers and exchange them in the handshake of
+ * each connection, before any vote. A node is stale if a peer reports one of its runs that its directory doesn't know,
+ * or knows only with a lower count. The file {@code outdated} then records that state and lists the groups that have
+ * caught up, until all have. Thread-safe.
  */
 public final class StaleDirectoryDetector implements HandshakeListener {
     private static final Logger LOG = LoggerFactory.getLogger(StaleDirectoryDetector.class);
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{16}) ([0-9a-f]{16})");
 
-    /** Runs of each other node. More than one, because an older copy may end before it has noted what it was told. */
+    /**
+     * The number of runs remembered per node. More than one, because a stale node may stop before it has persisted what
+     * it learned.
+     */
     private static final int REMEMBERED = 16;
 
-    /** The part of a run's number that counts. */
+    /** The low bits of a run number, which count up. */
     private static final int AGE_BITS = 24;
 
     private final Path file;
@@ -48,19 +54,19 @@ public final class StaleDirectoryDetector implements HandshakeListener {
     private final Executor slow;
     private final long drawn = new SecureRandom().nextLong() << AGE_BITS;
 
-    /** As far as it is durable; 0 where nothing of it is. */
+    /** The latest durable run number; 0 if none is durable. */
     private volatile long run;
 
-    /** Held while the files are written; taken before this object's monitor, which event loops need. */
+    /** Held while the files are written. Acquired before this object's monitor, which event loops need. */
     private final Object writing = new Object();
 
-    /** By the node's digest, oldest first; guarded by this. */
+    /** Run numbers by node digest, oldest first; guarded by this. */
     private final Map<Long, List<Long>> known = new HashMap<>();
 
     private final AtomicBoolean isChanged = new AtomicBoolean();
     private volatile boolean isOutdated;
 
-    /** The ids of an older copy's groups that lack nothing any more; guarded by this. */
+    /** On a stale copy, the ids of the groups that have caught up; guarded by this. */
     private final Set<String> whole = new TreeSet<>();
 
     /** Guarded by {@link #writing}. */
@@ -73,7 +79,7 @@ public final class StaleDirectoryDetector implements HandshakeListener {
         this.slow = slow;
         file = directory.resolve("runs");
         mark = directory.resolve("outdated");
-        // A damaged line is a run that is forgotten: at worst the node takes itself for outdated.
+        // A corrupt line means a forgotten run; at worst the node wrongly considers itself stale.
         Matcher line = LINE.matcher(Files.exists(file) ? GroupFiles.text(file) : "");
         while (line.find()) {
             of(Long.parseUnsignedLong(line.group(1), 16)).add(Long.parseUnsignedLong(line.group(2), 16));
@@ -85,7 +91,7 @@ public final class StaleDirectoryDetector implements HandshakeListener {
         advance();
     }
 
-    /** Counts this run up, so that a copy of the directory from before is an older one. Waits for the disk. */
+    /** Increments this run's number, so that earlier copies of the directory become stale. Blocks on disk I/O. */
     public void advance() {
         synchronized (writing) {
             long next = run == 0 ? drawn : run + 1;
@@ -96,23 +102,23 @@ public final class StaleDirectoryDetector implements HandshakeListener {
         }
     }
 
-    /** Whether the group's member may lack what it has acknowledged. */
+    /** Whether the group's member may lack entries that it has acknowledged. */
     public synchronized boolean mayLack(GroupId group) {
         return isOutdated && !whole.contains(group.toString());
     }
 
-    /** Whether the directory is known to be an older copy, and hasn't {@link #caughtUp()}. */
+    /** Whether the directory is known to be a stale copy and {@link #caughtUp()} hasn't been called yet. */
     public boolean isOutdated() {
         return isOutdated;
     }
 
-    /** The group's member holds what the group has committed. */
+    /** Records that the group's member has all of the group's committed entries. */
     public synchronized void caughtUp(GroupId group) {
         whole.add(group.toString());
         saveSoon();
     }
 
-    /** Each member that this node should have holds what its group has committed. */
+    /** Records that every member that this node should host has all of its group's committed entries. */
     public synchronized void caughtUp() {
         LOG.info("the older copy of this node's directory has caught up");
         isOutdated = false;
@@ -149,11 +155,11 @@ public final class StaleDirectoryDetector implements HandshakeListener {
         }
     }
 
-    /** False where the node's run was known that far. */
+    /** Records a run number. Returns false if that run was already known with this or a higher count. */
     private synchronized boolean learn(long node, long number) {
-        List<Long> runs = of(node);
-        runs.removeIf(met -> isSameRun(met, number) && met < number);
-        return runs.stream().noneMatch(met -> isSameRun(met, number)) && runs.add(number);
+        List<Long> staleDetector = of(node);
+        staleDetector.removeIf(met -> isSameRun(met, number) && met < number);
+        return staleDetector.stream().noneMatch(met -> isSameRun(met, number)) && staleDetector.add(number);
     }
 
     private static boolean isSameRun(long one, long other) {
@@ -174,7 +180,7 @@ public final class StaleDirectoryDetector implements HandshakeListener {
                 mark);
     }
 
-    /** Writes what isn't written yet, and nothing afterwards: the files are the next start's. */
+    /** Writes pending changes and prevents further writes, because the files now belong to the next start. */
     public void close() {
         synchronized (writing) {
             flush();
@@ -199,10 +205,10 @@ public final class StaleDirectoryDetector implements HandshakeListener {
         }
     }
 
-    /** False where the disk takes nothing: a node with a full one has to start all the same. */
+    /** Returns false if the write fails: a node with a full disk must still be able to start. */
     private boolean save() {
         synchronized (writing) {
-            String text = text(); // First: a run that was missed is written only behind the mark.
+            String text = text(); // First, so that a missed run is never written without the stale marker.
             try {
                 if (isOutdated) {
                     DurableFiles.write(mark, wholeGroups());
@@ -220,7 +226,8 @@ public final class StaleDirectoryDetector implements HandshakeListener {
 
     private synchronized String text() {
         StringBuilder text = new StringBuilder();
-        known.forEach((node, runs) -> runs.forEach(one -> text.append(String.format("%016x %016x\n", node, one))));
+        known.forEach((node, staleDetector) ->
+                staleDetector.forEach(one -> text.append(String.format("%016x %016x\n", node, one))));
         return text.toString();
     }
 

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who a group's members are once the entry that names them is purged. Ratis (3.3.0) keeps that entry in a file without a
- * checksum, and goes on where it can't write or read the file: with former members, who may be a majority by themselves. So
- * the entry is also a row of the group's content, and the file is made from the row.
+ * Preserves a group's membership after its configuration entry is purged from the log. Ratis 3.3.0 keeps that entry in
+ * a file without a checksum. If it can't write or read the file, it continues with an older membership, whose members
+ * may form a separate majority. The entry is therefore also stored as a row of the group's content, and the file is
+ * restored from that row.
  */
 public final class StoredMembers {
     public static final String FILE = "raft-meta.conf";
@@ -34,18 +35,18 @@ public final class StoredMembers {
     }
 
     /**
-     * Makes Ratis' file agree with the content. Needs no sync, because it comes before each opening of the log.
+     * Makes Ratis' file match the content. Needs no fsync, because it runs before each opening of the log.
      *
-     * @return false where neither the content nor the file names the members
+     * @return false if neither the content nor the file has the membership
      */
     public static boolean restore(Reads content, Path log) throws IOException {
         LogEntryProto filed = read(log.resolve(FILE));
         Bytes row = content.get(RaftTables.GROUP_STATE, KEY);
         if (row == null) {
-            return filed != null; // Content of formats before 6 has no row until its next election.
+            return filed != null; // Content from before format 6 has no row until its next election.
         }
         LogEntryProto stored = LogEntryProto.parseFrom(row.toArray());
-        // A change that only the file knows of stays: the log may have lost its end.
+        // A change that exists only in the file is kept, because the log may have lost its tail.
         boolean isAhead = filed != null
                 && filed.getIndex() > AppliedPosition.read(content).index()
                 && !filed.getConfigurationEntry().equals(stored.getConfigurationEntry())
@@ -56,7 +57,7 @@ public final class StoredMembers {
         return true;
     }
 
-    /** Whether an entry of the log between two indices, both included, names the members. */
+    /** Whether the log has a configuration entry between the two indexes, inclusive. */
     public static boolean isLogged(Path log, long first, long last) throws IOException {
         List<SegmentFile.Found> entries = new ArrayList<>();
         for (SegmentFile segment : SegmentFile.list(log)) {

@@ -6,16 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** The direct memory that Ratis takes for each group's log. Builds of format 6 took next to none, and allowed more groups. */
+/**
+ * Checks that direct memory suffices for the write buffer that Ratis allocates for each group's log. Builds of format 6
+ * needed almost none, and so allowed more groups.
+ */
 public final class WriteBuffers {
-    /** Up to here a start isn't slowed down by asking the JVM. */
+    /** Up to this size the check doesn't query the JVM, which would slow down startup. */
     private static final long ALWAYS_FITTING_BYTES = 48 << 20;
 
     private WriteBuffers() {}
 
     /**
-     * Throws {@link IllegalStateException} if the groups in the directory would leave the network too little direct memory.
-     * Changes nothing, so that the former build can still be started.
+     * Throws {@link IllegalStateException} if the groups in the directory would leave too little direct memory for
+     * networking. Changes nothing, so that the previous build can still be started.
      */
     public static void checkFit(Path logs) {
         Path groups = logs.resolve("groups");
@@ -24,7 +27,7 @@ public final class WriteBuffers {
         }
     }
 
-    /** @param configuredBytes the limit on direct memory; 0 if it is the heap's size. Slow to find out */
+    /** @param configuredBytes the direct memory limit, or 0 if it defaults to the heap size; slow to query */
     static void checkFit(int groups, long heapBytes, LongSupplier configuredBytes) {
         long neededBytes = (long) groups * RatisSettings.ENTRY_BYTES_MAX * 4 / 3;
         if (neededBytes <= ALWAYS_FITTING_BYTES) {

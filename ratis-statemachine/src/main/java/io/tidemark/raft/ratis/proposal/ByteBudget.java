@@ -3,7 +3,7 @@ package io.tidemark.raft.ratis.proposal;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes in flight, bounded here and in an enclosing budget. Any thread. */
+/** Limits the bytes in flight, against both its own maximum and an optional enclosing budget. Thread-safe. */
 public final class ByteBudget {
     private final long maxBytes;
     private final @Nullable ByteBudget enclosing;
@@ -22,7 +22,7 @@ public final class ByteBudget {
         return true;
     }
 
-    /** Whether only the last fifth is left, which is kept for those who take little. */
+    /** Whether only the last fifth is left, which is reserved for owners with few bytes queued. */
     boolean isNearlySpent() {
         return taken.get() > maxBytes - maxBytes / 5 || (enclosing != null && enclosing.isNearlySpent());
     }

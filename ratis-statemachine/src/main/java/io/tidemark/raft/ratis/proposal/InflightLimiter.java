@@ -10,29 +10,32 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds how many entries of all groups are under way at once. Each of them wakes dozens of threads; where a hundred groups
- * have some at the same time, small machines are busy until heartbeats come too late, and the elections that follow keep
- * them so. A group that waits for its turn loses nothing: what comes meanwhile shares its entry. An entry that takes long,
- * because its group has no majority, stops counting, so that it holds up no other group. Any thread.
+ * Limits the number of entries in flight across all groups. Each entry wakes dozens of threads. If a hundred groups
+ * have entries in flight at once, a small machine becomes so busy that heartbeats are late, and the resulting elections
+ * keep it overloaded.
+ *
+ * <p>A group that waits for a permit loses no throughput, because commands that arrive in the meantime are batched into
+ * its next entry. An entry that is slow because its group has no quorum stops counting after a timeout, so that it
+ * doesn't delay other groups. Thread-safe.
  */
 public final class InflightLimiter {
     private final int max;
     private final long timeoutNanos;
     private final LongSupplier nanoTime;
 
-    /** The oldest first. Guarded by {@code this}, as is the rest. */
+    /** Oldest first. Guarded by {@code this}, as is {@code waiting}. */
     private final Deque<Turn> inFlight = new ArrayDeque<>();
 
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    /** @param timeoutNanos for which an entry counts */
+    /** @param timeoutNanos how long an entry counts towards the limit */
     public InflightLimiter(int max, long timeoutNanos, LongSupplier nanoTime) {
         this.max = max;
         this.timeoutNanos = timeoutNanos;
         this.nanoTime = nanoTime;
     }
 
-    /** One entry's; told apart from others by identity. */
+    /** The permit for one entry; compared by identity. */
     static final class Turn {
         private final long sinceNanos;
 
@@ -42,9 +45,9 @@ public final class InflightLimiter {
     }
 
     /**
-     * One entry's turn; null where too many are under way.
+     * Acquires a permit for one entry; returns null if too many entries are in flight.
      *
-     * @param again run once there may be room, by who calls {@link #end} or {@link #tick}
+     * @param again run once a permit may be available, by the thread that calls {@link #end} or {@link #tick}
      */
     synchronized @Nullable Turn take(Runnable again) {
         if (room() == 0) {
@@ -63,7 +66,10 @@ public final class InflightLimiter {
         tick();
     }
 
-    /** Lets those go on that there is room for; now and then, for those that wait for entries that take long. */
+    /**
+     * Wakes as many waiters as there are free permits. Also called periodically, so that the permits of slow entries
+     * expire.
+     */
     public void tick() {
         List<Runnable> next = new ArrayList<>();
         synchronized (this) {

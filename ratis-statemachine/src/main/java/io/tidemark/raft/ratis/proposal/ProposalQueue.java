@@ -18,13 +18,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs a group's commands into entries. While few entries are in flight, what is there is proposed at once, on the
- * caller's thread; else the next entry fills until one of them is done.
+ * Batches a group's commands into log entries. While few entries are in flight, queued commands are proposed
+ * immediately on the caller's thread; otherwise they accumulate for the next entry until one completes.
  *
- * <p>Any thread. One at a time builds entries; the others leave it their work.
+ * <p>Thread-safe. Only one thread at a time builds entries, and it also handles the commands that other threads add.
  */
 public final class ProposalQueue<C extends Command, R> {
-    /** The log as this queue needs it. */
+    /** The log operations that this queue needs. */
     public interface Log<C extends Command, R> {
         Leadership leadership();
 
@@ -34,7 +34,10 @@ public final class ProposalQueue<C extends Command, R> {
 
         void append(ProposedEntry<C, R> entry);
 
-        /** Runs it on this thread, which may be an event loop. False where it didn't: an append might wait for a vote's sync. */
+        /**
+         * Runs the task on this thread, which may be an event loop. Returns false without running it if an append might
+         * block on a vote's fsync.
+         */
         boolean runIfFree(Runnable proposing);
     }
 
@@ -47,17 +50,17 @@ public final class ProposalQueue<C extends Command, R> {
 
     private final Log<C, R> log;
     private final ByteBudget budget;
-    private final InflightLimiter pace;
+    private final InflightLimiter limiter;
     private final Executor executor;
     private final Runnable pumpAside = this::pumpAside;
     private final WaitingProposals<C, R> proposals = new WaitingProposals<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
 
-    public ProposalQueue(Log<C, R> log, ByteBudget budget, InflightLimiter pace, Executor executor) {
+    public ProposalQueue(Log<C, R> log, ByteBudget budget, InflightLimiter limiter, Executor executor) {
         this.log = log;
         this.budget = budget;
-        this.pace = pace;
+        this.limiter = limiter;
         this.executor = executor;
     }
 
@@ -83,7 +86,7 @@ public final class ProposalQueue<C extends Command, R> {
         return reply;
     }
 
-    /** Proposes what may be proposed now; where this member doesn't lead, refuses what waits. */
+    /** Proposes as much as the limits allow. If this member isn't the leader, rejects the queued commands. */
     public void pump() {
         if (calls.getAndIncrement() != 0) {
             return;
@@ -105,12 +108,12 @@ public final class ProposalQueue<C extends Command, R> {
             if (inFlight.get() >= ENTRIES_IN_FLIGHT_MAX) {
                 return;
             }
-            InflightLimiter.Turn turn = pace.take(pumpAside);
+            InflightLimiter.Turn turn = limiter.take(pumpAside);
             if (turn == null) {
                 return;
             }
             ProposedEntry<C, R> next = log.entry(proposals.take(ENTRY_BYTES_AIM), (entry, failure) -> {
-                pace.end(turn);
+                limiter.end(turn);
                 done(entry, failure);
             });
             inFlight.incrementAndGet();
@@ -129,7 +132,7 @@ public final class ProposalQueue<C extends Command, R> {
         }
     }
 
-    /** For callers that may be the thread that applies, or hold Ratis' locks. */
+    /** Pumps on the executor, for callers that may be the apply thread or hold Ratis' locks. */
     private void pumpAside() {
         try {
             executor.execute(this::pump);
@@ -138,7 +141,7 @@ public final class ProposalQueue<C extends Command, R> {
         }
     }
 
-    /** What those are told that apply hasn't answered. */
+    /** The failure for proposers that got no reply from apply. */
     private UnavailableException failureOf(ProposedEntry<C, R> entry, @Nullable Throwable failure) {
         if (entry.mayBeCommitted()) {
             return new UnavailableException(

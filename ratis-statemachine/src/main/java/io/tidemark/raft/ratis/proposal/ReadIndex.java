@@ -15,33 +15,39 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads without an entry. The leader opens the read's view, then asks who votes for their term; once a majority,
- * itself included, is still in its own term, no later leader had been elected when they were asked, so nothing can have been
- * acknowledged that the view lacks. A lower term doesn't count: that voter has lost its storage. Reads that come while a
- * round is out share the next one. As many are asked as are needed, and the rest where those don't agree at once.
+ * Linearizable reads without a log entry. The leader opens the read's view, then asks the voters for their current
+ * term. If a majority, including the leader, is still in the leader's term, no later leader had been elected when they
+ * were asked, so the view contains every acknowledged write. A lower term doesn't count, because that voter has lost
+ * its storage.
  *
- * <p>Any thread.
+ * <p>Reads that arrive while a round is in flight share the next round. A round first asks only as many voters as a
+ * majority needs, and asks the rest if those don't confirm promptly.
+ *
+ * <p>Thread-safe.
  */
 public final class ReadIndex {
-    /** The group as a round sees it. */
-    public interface Electorate {
+    /** The group operations that a round needs. */
+    public interface Quorum {
         PeerId self();
 
         Leadership leadership();
 
-        /** The voters of the latest configuration: one set, or two while it's being changed. */
+        /** The voters of the latest configuration: one set, or two during joint consensus. */
         List<Set<PeerId>> voters();
 
         View view();
 
-        /** @param term called once, with -1 where nothing trustworthy is answered; possibly before this returns */
+        /** @param term called once, possibly before this returns; receives -1 if there is no trustworthy answer */
         void askTerm(PeerId peer, LongConsumer term);
 
-        /** Runs it after a moment. */
+        /** Runs the task after a short delay. */
         void executeLater(Runnable task);
     }
 
-    /** @param term that its view was opened in: a later one of the same leader's may follow upon another's */
+    /**
+     * @param term the term in which the view was opened. The view is invalid in a later term of the same leader,
+     *     because another member may have led in between
+     */
     private record Read(long term, View view, CompletableFuture<View> result) {
         void serve() {
             if (!result.complete(view)) {
@@ -55,33 +61,33 @@ public final class ReadIndex {
         }
     }
 
-    private final Electorate electorate;
+    private final Quorum quorum;
 
-    /** Guarded by this, as is the round that is out. */
+    /** Guarded by this, as is the round in flight. */
     private List<Read> waiting = new ArrayList<>();
 
-    private @Nullable Round out;
+    private @Nullable Round inFlight;
 
-    /** The member that agreed last. */
-    private @Nullable PeerId prompt;
+    /** The member that most recently confirmed the term; it is asked first. */
+    private @Nullable PeerId lastConfirmer;
 
     private boolean isWatched;
 
-    public ReadIndex(Electorate electorate) {
-        this.electorate = electorate;
+    public ReadIndex(Quorum quorum) {
+        this.quorum = quorum;
     }
 
     /**
-     * Completes on the caller's thread or on one that tells answers, an event loop's.
+     * The future completes on the caller's thread or on the event loop that delivers the answers.
      *
-     * @param early uses the view at once: what it finds there is proven with it
+     * @param early uses the view immediately; its results are valid once the read is confirmed
      */
     public CompletableFuture<View> read(Consumer<View> early) {
-        Leadership now = electorate.leadership();
+        Leadership now = quorum.leadership();
         if (!now.isLeader()) {
             return CompletableFuture.failedFuture(ProposalQueue.refusal(now));
         }
-        View view = electorate.view();
+        View view = quorum.view();
         try {
             early.accept(view);
         } catch (RuntimeException e) {
@@ -96,19 +102,19 @@ public final class ReadIndex {
         return read.result();
     }
 
-    /** Begins the next round; where this member doesn't lead, refuses all that wait. */
+    /** Starts the next round. If this member isn't the leader, rejects all waiting reads. */
     public void pump() {
-        Leadership now = electorate.leadership();
+        Leadership now = quorum.leadership();
         Round next = null;
         List<Read> refused = List.of();
         synchronized (this) {
             if (!now.isLeader()) {
                 refused = takeAll();
-            } else if (out == null) {
+            } else if (inFlight == null) {
                 refused = takeThoseOfOtherTerms(now.term());
                 if (!waiting.isEmpty()) {
-                    next = new Round(now.term(), electorate.voters(), waiting);
-                    out = next;
+                    next = new Round(now.term(), quorum.voters(), waiting);
+                    inFlight = next;
                     waiting = new ArrayList<>();
                 }
             }
@@ -131,14 +137,14 @@ public final class ReadIndex {
     private List<Read> takeAll() {
         List<Read> all = new ArrayList<>(waiting);
         waiting.clear();
-        if (out != null) {
-            all.addAll(out.reads);
-            out = null;
+        if (inFlight != null) {
+            all.addAll(inFlight.reads);
+            inFlight = null;
         }
         return all;
     }
 
-    /** Looks after a moment whether a round is still out. */
+    /** After a short delay, asks the remaining voters if the round is still in flight. */
     private void watch(Round round) {
         synchronized (this) {
             if (isWatched) {
@@ -146,11 +152,11 @@ public final class ReadIndex {
             }
             isWatched = true;
         }
-        electorate.executeLater(() -> {
+        quorum.executeLater(() -> {
             Round current;
             synchronized (this) {
                 isWatched = false;
-                current = out;
+                current = inFlight;
             }
             if (current == round) {
                 round.askRest();
@@ -172,18 +178,18 @@ public final class ReadIndex {
             this.term = term;
             this.voters = voters;
             this.reads = reads;
-            inTerm.add(electorate.self());
+            inTerm.add(quorum.self());
         }
 
         void begin() {
             Set<PeerId> asked = new LinkedHashSet<>();
             synchronized (ReadIndex.this) {
-                asked.add(electorate.self());
+                asked.add(quorum.self());
                 for (PeerId peer : others()) {
                     boolean isNeeded = !isMajority(asked);
                     (isNeeded ? asked : unasked).add(peer);
                 }
-                asked.remove(electorate.self());
+                asked.remove(quorum.self());
                 unanswered = asked.size();
             }
             if (asked.isEmpty()) {
@@ -194,19 +200,19 @@ public final class ReadIndex {
             watch(this);
         }
 
-        /** In the order in which to ask them. */
+        /** The other voters, in the order in which to ask them. */
         private Set<PeerId> others() {
             Set<PeerId> others = new LinkedHashSet<>();
-            if (prompt != null && voters.stream().anyMatch(set -> set.contains(prompt))) {
-                others.add(prompt);
+            if (lastConfirmer != null && voters.stream().anyMatch(set -> set.contains(lastConfirmer))) {
+                others.add(lastConfirmer);
             }
             voters.forEach(others::addAll);
-            others.remove(electorate.self());
+            others.remove(quorum.self());
             return others;
         }
 
         private void ask(PeerId peer) {
-            electorate.askTerm(peer, answer -> answered(peer, answer));
+            quorum.askTerm(peer, answer -> answered(peer, answer));
         }
 
         private void askRest() {
@@ -226,11 +232,11 @@ public final class ReadIndex {
                 unanswered--;
                 if (answer == term) {
                     inTerm.add(peer);
-                    prompt = peer;
+                    lastConfirmer = peer;
                 }
                 proven = isMajority(inTerm);
                 isOver = proven || unanswered == 0 && unasked.isEmpty();
-                if (out != this) {
+                if (inFlight != this) {
                     return;
                 }
             }
@@ -255,13 +261,13 @@ public final class ReadIndex {
         }
 
         private void settle(boolean proven) {
-            Leadership now = electorate.leadership();
+            Leadership now = quorum.leadership();
             boolean served = proven && now.isLeader() && now.term() == term;
             synchronized (ReadIndex.this) {
-                if (out != this) {
+                if (inFlight != this) {
                     return;
                 }
-                out = null;
+                inFlight = null;
                 if (!served) {
                     waiting.addAll(0, reads);
                 }
@@ -270,7 +276,7 @@ public final class ReadIndex {
                 reads.forEach(Read::serve);
                 pump();
             } else {
-                electorate.executeLater(ReadIndex.this::pump);
+                quorum.executeLater(ReadIndex.this::pump);
             }
         }
     }

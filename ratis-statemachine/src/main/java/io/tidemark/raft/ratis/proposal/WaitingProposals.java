@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * The commands that wait for an entry of their group, in one line for each owner. The lines take turns, so a flood of one
- * stream holds the others of its group up by one command. Any thread.
+ * A group's commands that are waiting for an entry, in one queue per owner. The queues are served round-robin, so a
+ * flood from one stream delays the group's other streams by only one command. Thread-safe.
  */
 final class WaitingProposals<C extends Command, R> {
     private final Map<Integer, Line<C, R>> lines = new HashMap<>();
 
-    /** The lines that aren't empty, the next one first. */
+    /** The non-empty queues, in the order in which they are served. */
     private final Queue<Line<C, R>> turns = new ArrayDeque<>();
 
     private static final class Line<C extends Command, R> {
@@ -43,7 +43,7 @@ final class WaitingProposals<C extends Command, R> {
         return line == null ? 0 : line.bytes;
     }
 
-    /** Takes the next ones, as far as they fit into an entry of that size; the first one whatever its size. */
+    /** Takes as many commands as fit into an entry of the given size; the first is taken regardless of its size. */
     synchronized List<Proposal<C, R>> take(long entryBytes) {
         List<Proposal<C, R>> taken = new ArrayList<>();
         long size = 0;

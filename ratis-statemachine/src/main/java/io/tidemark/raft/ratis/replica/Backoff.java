@@ -2,19 +2,22 @@ package io.tidemark.raft.ratis.replica;
 
 import java.util.concurrent.TimeUnit;
 
-/** When something is tried again, such as opening a member that is down: soon, then after pauses that double while it keeps failing. */
+/**
+ * Exponential backoff for retries, such as reopening a member that is down: the first attempt is immediate, and the
+ * delay doubles while attempts keep failing.
+ */
 public final class Backoff {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** After that long without an attempt, the next failure is another one. */
+    /** The delay is reset after this long without an attempt. */
     private static final long SOUND_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private long pauseNanos = PAUSE_MIN_NANOS;
     private long triedAtNanos;
     private boolean tried;
 
-    /** Whether it's time for the next attempt; if so, that one has begun. */
+    /** Whether the next attempt is due. If so, records that attempt as started. */
     public synchronized boolean begin(long nowNanos) {
         long sinceNanos = nowNanos - triedAtNanos;
         if (tried && sinceNanos < pauseNanos) {

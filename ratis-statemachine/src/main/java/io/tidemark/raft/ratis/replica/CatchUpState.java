@@ -4,22 +4,22 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.ratis.log.AppliedPosition;
 
 /**
- * Whether a member has caught up with its group since it was opened. Once it has, load doesn't take that back: only a failure
- * does. Any thread.
+ * Tracks whether a member has caught up with its group since it was opened. Once the member has caught up, only a
+ * failure resets the state; lag under load does not. Thread-safe.
  */
 public final class CatchUpState {
-    /** What was committed at the last tick: under load, a follower never has all that is committed by now. */
+    /** The commit index at the last tick. Under load, a follower never reaches the current commit index. */
     private long goal = Long.MAX_VALUE;
 
-    private boolean isCleared;
+    private boolean hasCaughtUp;
     private boolean hasFailed;
 
-    /** @param leaderCommit the last entry that a leader has called committed; -1 for none */
-    public synchronized boolean isCleared(Leadership now, AppliedPosition applied, long leaderCommit) {
-        // A new leader knows what is committed only once an entry of its own term is.
+    /** @param leaderCommit the last commit index received from a leader; -1 for none */
+    public synchronized boolean hasCaughtUp(Leadership now, AppliedPosition applied, long leaderCommit) {
+        // A new leader knows the commit index only after an entry of its own term has committed.
         boolean follows = now.role() == Leadership.Role.FOLLOWER && leaderCommit >= 0 && applied.term() == now.term();
-        isCleared |= now.isLeader() || (follows && applied.index() >= Math.min(goal, leaderCommit));
-        return isCleared;
+        hasCaughtUp |= now.isLeader() || (follows && applied.index() >= Math.min(goal, leaderCommit));
+        return hasCaughtUp;
     }
 
     /** Called about once a second. */
@@ -27,10 +27,10 @@ public final class CatchUpState {
         goal = leaderCommit < 0 ? Long.MAX_VALUE : leaderCommit;
     }
 
-    /** The member is down, and has to catch up anew. */
+    /** Records that the member is down and must catch up again. */
     public synchronized void failed() {
         goal = Long.MAX_VALUE;
-        isCleared = false;
+        hasCaughtUp = false;
         hasFailed = true;
     }
 

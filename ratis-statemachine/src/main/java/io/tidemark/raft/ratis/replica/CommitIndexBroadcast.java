@@ -9,13 +9,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Tells followers what is committed before the next entry or heartbeat does: first all of them, then those that had no use
- * for it yet, because the entry itself hadn't arrived there.
+ * Sends the commit index to followers ahead of the next entry or heartbeat: first to all of them, then again to those
+ * that couldn't use it because the entry itself hadn't arrived yet.
  */
 public final class CommitIndexBroadcast {
     private static final long PAUSE_MILLIS = 10;
 
-    /** A follower that is still behind after so many rounds learns the commit index by the heartbeat. */
+    /** A follower that still lags after this many rounds learns the commit index from the next heartbeat. */
     private static final int ROUNDS = 10;
 
     private final RatisCalls calls;

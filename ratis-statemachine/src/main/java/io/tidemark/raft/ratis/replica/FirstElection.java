@@ -13,18 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A new group need not wait for the first of its members' election time-outs: its first founder stands as soon as the others
- * have opened the group, or enough of them have and the rest takes long. One that stands before that loses, which costs a
- * term and a time-out.
+ * Starts a new group's first election without waiting for an election timeout. The first initial member campaigns as
+ * soon as all others have opened the group, or a majority has and the rest are slow. Campaigning earlier would lose the
+ * election, which costs a term and a timeout.
  */
 public final class FirstElection {
     private static final Logger LOG = LoggerFactory.getLogger(FirstElection.class);
     private static final long PAUSE_MILLIS = 5;
 
-    /** What a majority waits for the rest. */
+    /** How long to wait for the remaining members once a majority has opened the group. */
     private static final long LAST_ONES_MILLIS = 40;
 
-    /** Where all of them come too early, time-outs decide. */
+    /** The maximum number of probes per member; after that, the ordinary election timeouts apply. */
     private static final int LOOKS = 100;
 
     private final RatisCalls calls;
@@ -40,7 +40,7 @@ public final class FirstElection {
         this.others = others;
     }
 
-    /** Does nothing where it's another's turn. */
+    /** Does nothing unless this node is the first of several voters. */
     public static void prepare(PeerId self, RatisCalls calls, Executor slow, GroupId id, List<Peer> members) {
         List<PeerId> voters = members.stream()
                 .filter(member -> member.kind() == Peer.Kind.VOTER)
@@ -50,37 +50,40 @@ public final class FirstElection {
             FirstElection election = new FirstElection(calls, slow, id, voters.size() - 1);
             voters.stream()
                     .filter(voter -> !voter.equals(self))
-                    .forEach(other -> slow.execute(() -> election.look(other, LOOKS)));
+                    .forEach(other -> slow.execute(() -> election.check(other, LOOKS)));
         }
     }
 
-    private void look(PeerId other, int looks) {
+    private void check(PeerId other, int looks) {
         if (looks == 0 || !calls.lacksLeader(id)) {
             return;
         }
         if (calls.hasOpened(id, other)) {
             opened();
         } else {
-            later(PAUSE_MILLIS, () -> look(other, looks - 1));
+            later(PAUSE_MILLIS, () -> check(other, looks - 1));
         }
     }
 
-    /** A leader that begins before the last one has opened is refused there, and tries that again only after a while. */
+    /**
+     * Prefers to wait for all members: one that hasn't opened the group rejects the new leader, which retries only
+     * after a delay.
+     */
     private void opened() {
         int now = opened.incrementAndGet();
         if (now == others) {
-            stand();
+            campaign();
         } else if (now == (others + 1) / 2) {
-            later(LAST_ONES_MILLIS, this::stand);
+            later(LAST_ONES_MILLIS, this::campaign);
         }
     }
 
-    private void stand() {
+    private void campaign() {
         try {
             if (calls.lacksLeader(id)) {
-                calls.stand(id);
+                calls.campaign(id);
             }
-        } catch (IOException | IllegalStateException e) { // The latter if the log was closed meanwhile.
+        } catch (IOException | IllegalStateException e) { // The latter if the log has been closed.
             LOG.debug("no early election group={} cause={}", id, e.toString());
         }
     }

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Whether a member on an older copy of its directory may follow a leader. The copy may have forgotten a later term, so that
- * leader may be a deposed one: it first has to prove its term to a majority without this member. Any thread.
+ * Decides whether a member on a stale copy of its directory may follow a leader. The copy may have forgotten a later
+ * term, so the leader may be a deposed one; it must first confirm its term with a majority that excludes this member.
+ * Thread-safe.
  */
 public final class LeaderProof {
     private long provedTerm = -1;
@@ -15,7 +16,10 @@ public final class LeaderProof {
         return term == provedTerm;
     }
 
-    /** @param question to the leader, one at a time: the term that it has proved, or -1; never fails */
+    /**
+     * @param question asks the leader, with one request in flight at a time. Its future never fails, and yields the
+     *     term that the leader has confirmed, or -1
+     */
     public void ask(Supplier<CompletableFuture<Long>> question) {
         synchronized (this) {
             if (isAsking) {

@@ -3,7 +3,7 @@ package io.tidemark.raft.ratis.replica;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Notices that a running member has no leader, or takes no entries. Any thread. */
+/** Detects that a running member has no leader or accepts no entries. Thread-safe. */
 public final class MemberHealth {
     /** Longer than an election and a slow apply take. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -17,13 +17,13 @@ public final class MemberHealth {
         progressAtNanos = nowNanos;
     }
 
-    /** What is known of a member at one moment. */
-    public record Sample(boolean leads, long heardLeaderAtNanos, long appliedIndex, long leaderCommit) {}
+    /** A member's state at one moment. */
+    public record Sample(boolean leads, long leaderContactAtNanos, long appliedIndex, long leaderCommit) {}
 
     /**
-     * Empty if the member is well. Has to be called about once a second, too.
+     * Empty if the member is healthy. Must also be called about once a second, to track progress.
      *
-     * @param electionMillis how long an election takes at present
+     * @param electionMillis the current election timeout
      */
     public synchronized Optional<String> trouble(Sample member, long electionMillis, long nowNanos) {
         ledAtNanos = member.leads ? nowNanos : ledAtNanos;
@@ -32,7 +32,7 @@ public final class MemberHealth {
             progressAtNanos = nowNanos;
         }
         long timeoutNanos = TIMEOUT_NANOS + TimeUnit.MILLISECONDS.toNanos(2 * electionMillis);
-        if (nowNanos - ledAtNanos > timeoutNanos && nowNanos - member.heardLeaderAtNanos > timeoutNanos) {
+        if (nowNanos - ledAtNanos > timeoutNanos && nowNanos - member.leaderContactAtNanos > timeoutNanos) {
             return Optional.of("has no leader, or none reaches it on the Raft link");
         }
         return nowNanos - progressAtNanos > timeoutNanos

@@ -17,22 +17,22 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** How far a group's members are, as one of them sees it. Any thread. */
+/** Computes the replication status of a group's members, as seen by the local member. Thread-safe. */
 public final class MemberStatuses {
     private static final long CURRENT_LAG_MAX = 16;
     private static final long OFFLINE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A follower that lacks committed entries, and takes none for so long, isn't current however few they are. */
+    /** A follower that lacks committed entries and accepts none for this long isn't current, however small its lag. */
     private static final long STALLED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Since when a follower that lacks something has had this last entry. */
+    /** A lagging follower's match index, and since when it has been unchanged. */
     private record Waiting(long matchIndex, long sinceNanos) {}
 
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
-    /** @param isWell whether the viewer has a leader and takes its entries */
+    /** @param isWell whether the local member has a leader and accepts its entries */
     public List<GroupStatus.Member> of(Division current, Leadership now, PeerId viewer, boolean isWell) {
-        // Followers stand in the same order in the role's info and among the match indices: both list the appenders.
+        // The role info and the match indexes list the followers in the same order, that of the appenders.
         Map<String, Long> matched = new HashMap<>();
         Map<String, Long> active = new HashMap<>();
         long[] matches = Objects.requireNonNullElse(current.getInfo().getFollowerMatchIndices(), new long[0]);
@@ -43,7 +43,7 @@ public final class MemberStatuses {
             String id = follower.getId().getId().toStringUtf8();
             active.put(id, TimeUnit.MILLISECONDS.toNanos(follower.getLastRpcElapsedTimeMs()));
             if (place < Math.min(matches.length, nexts.length)) {
-                // Ratis never lowers a match index, also if the follower has lost entries.
+                // Ratis never lowers a match index, even if the follower has lost entries.
                 matched.put(id, Math.min(matches[place], nexts[place] - 1));
             }
             place++;

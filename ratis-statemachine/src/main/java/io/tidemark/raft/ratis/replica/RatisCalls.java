@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node asks of its Ratis server, and through it of other nodes' members, in our own words. Any thread. */
+/**
+ * A facade, in Tidemark's types, for this node's calls to its Ratis server and, through that server, to members on
+ * other nodes. Thread-safe.
+ */
 public final class RatisCalls {
     private static final Logger LOG = LoggerFactory.getLogger(RatisCalls.class);
     private static final long TRANSFER_TIMEOUT_MILLIS = 10_000;
@@ -68,7 +71,7 @@ public final class RatisCalls {
         return (Transport) server.getServerRpc();
     }
 
-    /** Null where none is open. */
+    /** Null if no division is open. */
     public @Nullable Division division(GroupId id) {
         try {
             return server.getDivision(raftId(id));
@@ -83,7 +86,10 @@ public final class RatisCalls {
         patched.open(group, machine);
     }
 
-    /** Appends an entry on the leader, on the caller's thread. Completes once it is applied there; null or why it wasn't. */
+    /**
+     * Appends an entry on the leader, on the caller's thread. The future completes with null once the entry is applied
+     * there, or with the failure as its value.
+     */
     public CompletableFuture<@Nullable Throwable> append(Division division, Message entry) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(clientId)
@@ -94,7 +100,8 @@ public final class RatisCalls {
                 .setMessage(entry)
                 .build();
         try {
-            // The server's own method would hand the request to another thread, and wait for that.
+            // Calls the division directly: the server's method would hand the request to another thread and wait for
+            // it.
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
                     .handle((reply, thrown) -> thrown != null ? thrown : reply.getException());
@@ -109,14 +116,14 @@ public final class RatisCalls {
                 GroupManagementRequest.newRemove(clientId, server.getId(), nextCallId(), raftId(id), false, false)));
     }
 
-    /** Whether the group is open here, and nobody is known to lead it. */
+    /** Whether the group is open on this node and has no known leader. */
     boolean lacksLeader(GroupId id) {
         Division division = division(id);
         return division != null && division.getInfo().getLeaderId() == null;
     }
 
-    /** Has this node's member stand for election now. */
-    public void stand(GroupId id) throws IOException {
+    /** Makes this node's member start an election now. */
+    public void campaign(GroupId id) throws IOException {
         Division division = server.getDivision(raftId(id));
         var last = division.getRaftLog().getLastEntryTermIndex();
         server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -130,8 +137,8 @@ public final class RatisCalls {
                 .build());
     }
 
-    /** Tells another member to stand for election now. Waits for its answer: whether it does. */
-    public boolean letStand(GroupId id, PeerId peer, TermIndex lastEntry) {
+    /** Asks another member to start an election now. Blocks until it answers, and returns whether it accepted. */
+    public boolean requestCampaign(GroupId id, PeerId peer, TermIndex lastEntry) {
         try {
             server.getServerRpc()
                     .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -145,7 +152,7 @@ public final class RatisCalls {
         }
     }
 
-    /** Asks another node's member a question that changes nothing: would it vote for this one? */
+    /** Whether another node has opened the group. Probes with a pre-vote request, which has no side effects. */
     public boolean hasOpened(GroupId id, PeerId other) {
         try {
             server.getServerRpc()
@@ -160,10 +167,11 @@ public final class RatisCalls {
     }
 
     /**
-     * Ratis' leader sends heartbeats, and with them its commit index, when it is asked for a read index: to all where it needs
-     * their confirmation, and anyhow to who asks. No disk is touched.
+     * Triggers an early heartbeat, which carries the commit index, by asking the Ratis leader for a read index. The
+     * leader then sends heartbeats to all followers if it needs their confirmation, and always to the requesting
+     * member. Involves no disk I/O.
      *
-     * @param asking who gets one for certain
+     * @param asking the member that is certain to get a heartbeat
      */
     public void askForHeartbeat(GroupId id, RaftPeerId asking) {
         RaftClientRequest read = RaftClientRequest.newBuilder()
@@ -233,7 +241,7 @@ public final class RatisCalls {
                 .build();
     }
 
-    @SuppressWarnings("NullAway") // The null of Void.
+    @SuppressWarnings("NullAway") // Void has only the value null.
     private static Void answer(@Nullable RaftClientReply reply, @Nullable Throwable thrown) {
         Throwable result = thrown != null || reply == null ? thrown : reply.getException();
         if (result == null) {

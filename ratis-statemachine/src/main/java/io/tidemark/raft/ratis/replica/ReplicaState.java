@@ -7,18 +7,21 @@ package io.tidemark.raft.ratis.replica;
 public enum ReplicaState {
     /** The replica takes part in its group, in the role that Ratis gives it. */
     RUNNING,
-    /** The committed configuration names this replica, but Ratis hasn't let it start. Its division is reopened at once. */
+    /**
+     * The committed configuration includes this replica, but Ratis hasn't let it start. Its division is reopened
+     * immediately.
+     */
     HELD_BACK,
     /** Apply, the log or a read has failed. The division is closed, and reopened with a backoff. */
     FAILED,
-    /** The replica was removed from this node, or the node shuts down. */
+    /** The replica was removed from this node, or the node is shutting down. */
     STOPPED,
-    /** Both of the above, in either order. Further failures aren't reported. */
+    /** Failed and stopped, in either order. Further failures aren't reported. */
     FAILED_AND_STOPPED;
 
     public enum Event {
         HELD_BACK_BY_RATIS,
-        /** A later configuration doesn't name this replica, or isn't final. */
+        /** A later configuration doesn't include this replica, or is a joint configuration. */
         RELEASED,
         FAILURE,
         REOPEN,
@@ -33,7 +36,7 @@ public enum ReplicaState {
         return this == STOPPED || this == FAILED_AND_STOPPED;
     }
 
-    /** All transitions. */
+    /** The state that follows the event. */
     public ReplicaState after(Event event) {
 
         return switch (event) {

@@ -12,18 +12,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Gives a founder the content that its group begins with. */
+/** Installs a group's seed, its initial content, on one of the initial members. */
 public final class SeedInstaller {
     private static final long SEED_SECONDS = 10;
 
     private SeedInstaller() {}
 
-    /** Comes before anything of the group's log is there: a founder that has one and lacks the seed would be another group. */
+    /**
+     * Must be called before the group's log is created: an initial member with a log but no seed would diverge from the
+     * group.
+     */
     public static void plant(Store store, GroupId id, Seed seed) throws IOException {
         if (store.find(id.toString())
                 .filter(range -> AppliedPosition.read(range).index() >= 0)
                 .isPresent()) {
-            return; // It has applied entries, and lost its log.
+            return; // The member has applied entries and has lost its log.
         }
         try (StagedRange range = store.stage(id.toString())) {
             seed.known().get(SEED_SECONDS, TimeUnit.SECONDS);

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how a range differs from a donor's, and stages exactly that. Parts of which both hold the same aren't sent, but
- * their digests; of a table that another one describes, that one's rows are compared first, so that large values which are the
- * same aren't even read.
+ * Computes the difference between a local range and the snapshot of a donor, and stages exactly that difference. For
+ * parts that are equal on both sides, only digests are transferred. If a table has a describing table, the describing
+ * rows are compared first, so that equal large values aren't even read.
  */
 public final class SnapshotDiff {
     private final SnapshotSenderClient donor;
@@ -24,12 +24,12 @@ public final class SnapshotDiff {
     private final Reads own;
     private final StagedRange staged;
 
-    /** Whether {@link #own} is a whole content: only there, rows say what others are like. */
+    /** Whether {@link #own} is complete. Only then can describing rows be trusted to represent their large values. */
     private final boolean isWhole;
 
     /**
-     * @param own what is to become the donor's content
-     * @param staged takes the changes to it
+     * @param own the local content, which is to be made equal to the donor's
+     * @param staged receives the changes to that content
      */
     public SnapshotDiff(
             SnapshotSenderClient donor, List<Table> tables, Reads own, StagedRange staged, boolean isWhole) {
@@ -40,7 +40,7 @@ public final class SnapshotDiff {
         this.isWhole = isWhole;
     }
 
-    /** After this, the staged changes make the range the same as the donor's, byte for byte. */
+    /** Stages the changes that make the range equal to the donor's, byte for byte. */
     public void run() throws InterruptedException {
         donor.checkFits(tables);
         for (Table table : tables) {
@@ -62,13 +62,13 @@ public final class SnapshotDiff {
                 .orElse(null);
     }
 
-    /** @param looked the table whose rows are compared: the one that is mirrored, or its description */
+    /** @param looked the table whose rows are compared: {@code table} itself, or its describing table */
     private void compare(Table table, Table looked, Bytes first, @Nullable Bytes end) throws InterruptedException {
         Bytes from = first;
         Bytes differsFrom = null;
         for (boolean isLast = false; !isLast; ) {
             if (isEmpty(looked, from, end)) {
-                // Whatever the donor holds there is new here.
+                // All of the donor's rows in this span are missing locally.
                 fetch(table, differsFrom == null ? from : differsFrom, end);
                 return;
             }
@@ -91,7 +91,7 @@ public final class SnapshotDiff {
         }
     }
 
-    /** The rows aren't the same there, or what describes them isn't. */
+    /** Handles a span in which the rows, or their describing rows, differ. */
     private void differs(Table table, Table looked, Bytes from, @Nullable Bytes to) throws InterruptedException {
         if (looked.equals(table)) {
             fetch(table, from, to);

@@ -36,29 +36,32 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows groups' contents to members that lack a part of them, each from one view that is kept for the whole transfer; one that
- * nobody asks for any more is closed after a while. Any thread.
+ * Serves snapshots of groups to lagging members. Each transfer reads from one view that stays open for its whole
+ * duration; the view of an idle transfer is closed after a timeout. Thread-safe.
  */
 public final class SnapshotSender implements SnapshotTransport.Donor, AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
 
-    /** The total size of the rows that one digest stands for, where they are that small. */
+    /** The approximate total size of the rows that one digest covers, if the rows are small. */
     private static final int DIGESTED_BYTES = 32 << 10;
 
-    /** What is read for one answer: some tenths of a second. */
+    /** The most that is read for one response, which takes a few tenths of a second. */
     private static final long READ_BYTES = 32L << 20;
 
     private static final int DIGESTS_MAX = 10_000;
     private static final int OPEN_MAX = 8;
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Time for the receiver to switch to what it got. */
+    /** How long the log is retained after the last request, so that the receiver can install the snapshot. */
     private static final long LOG_KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Time for the leader to learn that it has, and to go on from there. */
+    /**
+     * How long the log is retained after the transfer, so that the leader can learn of the install and continue from
+     * there.
+     */
     private static final long LOG_KEPT_AFTER_END_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A transfer that is under way or was lately. */
+    /** A transfer that is in progress or finished recently. */
     private static final class Transfer {
         private final GroupId group;
         private final long index;
@@ -87,25 +90,26 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
 
     private final Function<GroupId, @Nullable View> views;
     private final Function<List<AuditQuestion>, AuditAnswers> audit;
-    private final Function<Reads, Map<Integer, ReplicaExtent>> holdings;
+    private final Function<Reads, Map<Integer, ReplicaExtent>> extents;
     private final List<Table> tables;
     private final Executor slow;
     private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
 
     /**
-     * @param views what this node holds of a group; null where that can't be trusted, or is nothing
-     * @param audit answers the requests that aren't part of a transfer
-     * @param holdings reads what a content holds
+     * @param views opens a view of a group on this node; returns null if the group is absent or its content can't be
+     *     trusted
+     * @param audit answers the audit requests, which aren't part of a transfer
+     * @param extents reads the stream extents of a content
      */
     public SnapshotSender(
             Function<GroupId, @Nullable View> views,
             Function<List<AuditQuestion>, AuditAnswers> audit,
-            Function<Reads, Map<Integer, ReplicaExtent>> holdings,
+            Function<Reads, Map<Integer, ReplicaExtent>> extents,
             List<Table> tables,
             Executor slow) {
         this.audit = audit;
         this.views = views;
-        this.holdings = holdings;
+        this.extents = extents;
         this.tables = tables;
         this.slow = slow;
     }
@@ -195,7 +199,7 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
                 .setFormat(StoreFormat.CURRENT)
                 .putAllTables(tables.stream().collect(Collectors.toMap(Table::name, Table::version)))
                 .setIndex(transfer.index)
-                .addAllEmptyStreams(holdings.apply(transfer.view).entrySet().stream()
+                .addAllEmptyStreams(extents.apply(transfer.view).entrySet().stream()
                         .filter(stream -> stream.getValue().lastSequence() == 0)
                         .map(Map.Entry::getKey)
                         .toList())
@@ -203,7 +207,7 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
     }
 
     private interface Reading {
-        /** Reads until the cursor ends, or enough is read for one answer. */
+        /** Reads until the cursor is exhausted or one response is full. */
         RangeReply.Builder read(Cursor rows, RangeRequest request);
     }
 
@@ -244,7 +248,7 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
                 }
             }
             read += digest.bytes();
-            // The last one stands for what is behind its rows, too: there is nothing.
+            // The last digest also covers the empty span after its rows.
             ByteString to = isLast ? request.getTo() : wrap(behind(end));
             digests.addDigests(RangeDigest.newBuilder().setTo(to).setSum(digest.sum()));
         }
@@ -275,10 +279,10 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
     }
 
     /**
-     * The last entry of the oldest content of a group that other members are being filled with: they go on from there, so the
-     * log must not be purged up to it. {@link Long#MAX_VALUE} where there is none.
+     * The lowest index among the group's snapshots that other members are receiving, or {@link Long#MAX_VALUE} if there
+     * are none. Those members continue from that index, so the log must not be purged up to it.
      */
-    public long givenUpTo(GroupId group) {
+    public long oldestSnapshotIndex(GroupId group) {
         long now = System.nanoTime();
         return transfers.values().stream()
                 .filter(transfer ->
@@ -288,7 +292,7 @@ public final class SnapshotSender implements SnapshotTransport.Donor, AutoClosea
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Called now and then. */
+    /** Closes idle transfers. Called periodically. */
     public void closeForgotten() {
         long now = System.nanoTime();
         transfers.values().removeIf(transfer -> {

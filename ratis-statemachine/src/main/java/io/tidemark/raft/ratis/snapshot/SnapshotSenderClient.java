@@ -28,25 +28,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transfer's questions to one donor. A question without an answer is repeated, for as long as the donor keeps its view and
- * can be reached. Used by one thread.
+ * Sends the requests of one snapshot transfer to one donor. An unanswered request is retried as long as the donor keeps
+ * its view and is reachable. Used by one thread.
  */
 public final class SnapshotSenderClient implements AutoCloseable {
     private static final long ANSWER_TIMEOUT_SECONDS = 20;
 
-    /** Less than a donor keeps a view that nobody asks for. */
+    /** Shorter than the time for which a donor keeps an idle view. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
     private static final long REPEAT_AFTER_MAX_MILLIS = 1000;
 
     /**
-     * Rows of a part of a table.
+     * The rows of one part of a table.
      *
-     * @param next the key that the rest begins with; null where there is none
+     * @param next the key at which the remaining rows start; null if there are none
      */
     record Rows(List<RangeRow> rows, @Nullable Bytes next) {}
 
-    /** @param isLast whether they reach to the part's end */
+    /** @param isLast whether the digests reach the end of the requested span */
     record Digests(RangeDigests digests, boolean isLast) {}
 
     private final SnapshotTransport transfer;
@@ -55,12 +55,12 @@ public final class SnapshotSenderClient implements AutoCloseable {
     private final RangeRequest.Builder request;
     private long receivedBytes;
 
-    /** Of the donor's tables, by name. */
+    /** The versions of the donor's tables, by name. */
     private Map<String, Integer> versions = Map.of();
 
     private List<Integer> emptyStreams = List.of();
 
-    /** @param isWanted asked before each question: there is no answer any more once it says no */
+    /** @param isWanted checked before each request; once it returns false, requests fail */
     public SnapshotSenderClient(SnapshotTransport transfer, PeerId donor, GroupId group, BooleanSupplier isWanted) {
         this.transfer = transfer;
         this.donor = donor;
@@ -70,16 +70,16 @@ public final class SnapshotSenderClient implements AutoCloseable {
                 .setTransfer(ThreadLocalRandom.current().nextLong());
     }
 
-    /** The total size of all answers. */
+    /** The total size of all responses. */
     public long receivedBytes() {
         return receivedBytes;
     }
 
     /**
-     * Has the donor open its view.
+     * Asks the donor to open its view.
      *
-     * @param minIndex the content must hold the entries up to there
-     * @return the last entry that it holds
+     * @param minIndex the snapshot must include the entries up to this index
+     * @return the last index that the snapshot includes
      */
     public long begin(long minIndex) throws InterruptedException {
         RangeReply reply =
@@ -97,7 +97,7 @@ public final class SnapshotSenderClient implements AutoCloseable {
         return emptyStreams;
     }
 
-    /** Throws {@link NewerFormatException} unless these tables can take all rows of the donor's. */
+    /** Throws {@link NewerFormatException} unless the given tables can hold all of the donor's rows. */
     void checkFits(List<Table> tables) {
         versions.forEach((name, version) -> tables.stream()
                 .filter(table -> table.name().equals(name))
@@ -107,12 +107,12 @@ public final class SnapshotSenderClient implements AutoCloseable {
                 .checkReadable(version, "the donor"));
     }
 
-    /** False where the donor's build is older than the table. */
+    /** False if the donor's build predates the table. */
     boolean has(Table table) {
         return versions.containsKey(table.name());
     }
 
-    /** @param each whether there is a digest for each row */
+    /** @param each whether to request a separate digest for each row */
     Digests digests(Table table, Bytes from, @Nullable Bytes to, boolean each) throws InterruptedException {
         RangeReply reply = ask(part(Step.DIGESTS, table, from, to).setEach(each).build());
         try {
@@ -178,7 +178,7 @@ public final class SnapshotSenderClient implements AutoCloseable {
         return reply;
     }
 
-    /** Tells the donor; nobody waits for it. */
+    /** Tells the donor that the transfer is over, without waiting for a response. */
     @Override
     public void close() {
         CompletableFuture<Bytes> unused = transfer.ask(

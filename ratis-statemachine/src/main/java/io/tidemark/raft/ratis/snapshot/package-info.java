@@ -1,6 +1,6 @@
 /**
- * Snapshot transfer for a follower that the log can't catch up: the sender, the client that fetches from it, and the
- * diff that is staged.
+ * Snapshot transfer to a follower that is too far behind for the log: the sender, its client, and the diff that the
+ * receiver stages. Also installs the seed of a new group.
  */
 @NullMarked
 package io.tidemark.raft.ratis.snapshot;

@@ -11,18 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time that entries are stamped with, and that messages expire by. It is this node's wall clock while that agrees with the
- * other nodes' clocks; otherwise it is the agreed time, continued by the monotonic clock. Any thread.
+ * The clock that timestamps entries and expires messages. It follows this node's wall clock while that agrees with the
+ * other nodes' clocks; otherwise it follows the agreed time, advanced by the monotonic clock. Thread-safe.
  *
  * <pre>
  * clocks known   the agreed time
  * three or more  their median
- * two            the one that hasn't jumped; at a start, the other node's agreed time, or else the earlier clock,
+ * two            the clock that hasn't jumped; at startup, the other node's agreed time, or else the earlier clock,
  *                unless that is before the last entry of a log
- * one            this node's; a jump is followed after a minute, unless this node has ever known another clock
+ * one            this node's clock; a jump is accepted after a minute, unless this node has ever seen another clock
  * </pre>
  *
- * Each clock is kept as its offset from this node's monotonic clock.
+ * <p>Each clock is stored as its offset from this node's monotonic clock.
  */
 public final class ClusterClock {
     static final long TOLERANCE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -35,7 +35,7 @@ public final class ClusterClock {
     private static final long READING_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long JUMP_FOLLOWED_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** How long a start waits for another node's clock. */
+    /** How long to wait at startup for another node's clock reading. */
     private static final long FIRST_READING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Reading(long offsetNanos, long atNanos) {}
@@ -50,14 +50,14 @@ public final class ClusterClock {
     private final Map<String, Reading> others = new HashMap<>();
     private boolean isCompared;
 
-    /** The agreed time is one of two clocks that differ since the start. */
+    /** Whether the agreed time is a guess between two clocks that have differed since startup. */
     private boolean isGuessed;
 
     private long lastEntryNanos;
     private boolean isWrong;
     private long wrongSinceNanos;
 
-    /** @param wall since the epoch */
+    /** @param wall the wall clock, in epoch nanoseconds */
     public ClusterClock(LongSupplier wall, LongSupplier monotonic) {
         this.wall = wall;
         this.monotonic = monotonic;
@@ -65,19 +65,21 @@ public final class ClusterClock {
         agreedOffsetNanos = ownOffset();
     }
 
-    /** Since the epoch. */
+    /** The cluster time in epoch nanoseconds. */
     public long nowNanos() {
         long own = wall.getAsLong();
         long agreed = monotonic.getAsLong() + agreedOffsetNanos;
         return agree(own, agreed) ? own : agreed;
     }
 
-    /** Whether another node has answered the question for its clock since the start, or was waited for in vain. */
+    /** Whether another node has answered a clock request since startup, or the wait for an answer has timed out. */
     public boolean isUsable() {
         return isAnswered || monotonic.getAsLong() - startedAtNanos > FIRST_READING_NANOS;
     }
 
-    /** A log's last entry has this time: a clock that is before it is the wrong one of two. */
+    /**
+     * Records the time of a log's last entry. Of two clocks that differ, one that is before this time is the wrong one.
+     */
     public synchronized void sawEntry(long timeNanos) {
         lastEntryNanos = Math.max(lastEntryNanos, timeNanos);
         review();

@@ -3,11 +3,11 @@ package io.tidemark.raft.ratis.time;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long an election takes, by this node's syncs and by votes that came too late. With timeouts shorter than that, candidates
- * give up before their votes arrive, or all stand at once. Any thread.
+ * Estimates how long an election takes, from this node's fsync latency and from votes that arrived too late. With a
+ * shorter timeout, candidates give up before their votes arrive, or all campaign at once. Thread-safe.
  */
 public final class ElectionTimeout {
-    /** Candidate and voter each sync a file and its directory, one after the other. */
+    /** The candidate and then the voter each sync a file and its directory. */
     private static final int SYNCS_IN_A_ROW = 4;
 
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(8);
@@ -15,7 +15,7 @@ public final class ElectionTimeout {
 
     private long lastSyncNanos;
 
-    /** The quicker one of the last two: a single slow sync delays no failover. */
+    /** The faster of the last two syncs, so that a single slow sync doesn't delay failover. */
     private long syncNanos;
 
     private long lateVoteNanos;
@@ -26,7 +26,10 @@ public final class ElectionTimeout {
         lastSyncNanos = nanos;
     }
 
-    /** A vote came so long after it was asked for, and the group still has no leader: the voter or the network is slow. */
+    /**
+     * Records the latency of a vote that arrived while the group still had no leader, which indicates a slow voter or
+     * network.
+     */
     public synchronized void lateVote(long nanos, long nowNanos) {
         if (nanos >= lateVoteNanos(nowNanos)) {
             lateVoteNanos = nanos;

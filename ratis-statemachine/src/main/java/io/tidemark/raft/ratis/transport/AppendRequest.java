@@ -16,12 +16,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries on their way from a leader to a follower: what Ratis' request says, without what nobody reads. As a frame: group
- * (16 bytes), term, index and term of the entry before (8 each, the index -1 for none), commit index (8), the two peers' ids
- * (2 bytes of length each), and the entries (4 bytes of length each).
+ * A compact AppendEntries request from a leader to a follower: Ratis' request without the unused fields.
  *
- * @param previous the entry before them; null where they are the log's first
- * @param commitIndex what the leader has committed
+ * <p>Frame layout: group (16 bytes); term; index and term of the previous entry (index -1 for none); commit index (8
+ * bytes each); the two peer ids (each with a 2-byte length); the entries (each with a 4-byte length).
+ *
+ * @param previous the entry that precedes these entries; null if they start the log
+ * @param commitIndex the leader's commit index
  */
 record AppendRequest(
         UUID group,
@@ -37,7 +38,7 @@ record AppendRequest(
         return entries.get(entries.size() - 1).getIndex();
     }
 
-    /** Its {@link Frames#number} is to be set. */
+    /** The caller must set the frame's {@link Frames#number}. */
     ByteBuf encode() {
         int length = FIXED_BYTES + leader.size() + follower.size();
         for (LogEntryProto entry : entries) {
@@ -66,7 +67,7 @@ record AppendRequest(
         }
     }
 
-    /** The entries' content shares the payload's bytes. */
+    /** The entries share the payload's bytes. */
     static AppendRequest read(byte[] payload) throws IOException {
         ByteBuf in = Unpooled.wrappedBuffer(payload);
         try {
@@ -100,7 +101,7 @@ record AppendRequest(
         return id;
     }
 
-    /** As Ratis takes them. */
+    /** Converts to Ratis' request type. */
     AppendEntriesRequestProto toRequest() {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()

@@ -7,11 +7,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 
 /**
- * What a follower says to {@link AppendRequest}, and to a heartbeat.
+ * A follower's response to an {@link AppendRequest} or a heartbeat.
  *
- * @param nextIndex the entry that it wants next
- * @param matchIndex the last entry that it holds as the leader does, on its disk
- * @param commitIndex what it knows to be committed
+ * @param nextIndex the index that the follower expects next
+ * @param matchIndex the last index on the follower's disk that matches the leader's log
+ * @param commitIndex the follower's commit index
  */
 record AppendResponse(AppendResult result, long term, long nextIndex, long matchIndex, long commitIndex) {
     private static final int BYTES = 1 + 4 * 8;
@@ -25,7 +25,7 @@ record AppendResponse(AppendResult result, long term, long nextIndex, long match
                 reply.getFollowerCommit());
     }
 
-    /** Its {@link Frames#number} is to be set. */
+    /** The caller must set the frame's {@link Frames#number}. */
     ByteBuf encode() {
         return Frames.frame(FrameKind.ANSWER, BYTES)
                 .writeByte(result.getNumber())

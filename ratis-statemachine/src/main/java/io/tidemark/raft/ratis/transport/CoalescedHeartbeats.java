@@ -10,8 +10,9 @@ import java.util.List;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * One frame in the place of many heartbeats: to a follower that lacks nothing they say only that the leader lives, and
- * hundreds of idle groups would otherwise keep small machines busy until elections begin. Owned by the link's event loop.
+ * Combines the heartbeats of many groups into one frame. For an up-to-date follower a heartbeat only shows that the
+ * leader is alive, and separate heartbeats for hundreds of idle groups would overload small machines enough to cause
+ * elections. Owned by the link's event loop.
  */
 final class CoalescedHeartbeats {
     private final PeerLink link;
@@ -20,7 +21,7 @@ final class CoalescedHeartbeats {
         this.link = link;
     }
 
-    /** Sends a pulse once a heartbeat is due, for all groups whose next one it spares. */
+    /** If any heartbeat is due, sends one coalesced heartbeat for all groups whose next heartbeat it can replace. */
     void beat(Collection<FollowerAppender> appenders, long nowNanos) {
         if (!isDue(appenders, nowNanos)) {
             return;
@@ -43,7 +44,11 @@ final class CoalescedHeartbeats {
             });
         }
         if (!joined.isEmpty()) {
-            link.send(Frames.encode(FrameKind.PULSE, coalescedHeartbeat.build().toByteArray()), new Answer(joined));
+            link.send(
+                    Frames.encode(
+                            FrameKind.COALESCED_HEARTBEAT,
+                            coalescedHeartbeat.build().toByteArray()),
+                    new Response(joined));
         }
     }
 
@@ -55,12 +60,12 @@ final class CoalescedHeartbeats {
         return due[0];
     }
 
-    /** What becomes of one pulse. */
-    private static final class Answer implements PeerLink.Answer {
+    /** Handles the response to one coalesced heartbeat. */
+    private static final class Response implements PeerLink.Answer {
         private final List<FollowerAppender> joined;
         private final Timestamp sentAt = Timestamp.currentTime();
 
-        Answer(List<FollowerAppender> joined) {
+        Response(List<FollowerAppender> joined) {
             this.joined = joined;
         }
 

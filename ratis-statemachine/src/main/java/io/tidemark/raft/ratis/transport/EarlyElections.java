@@ -11,14 +11,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.PatchedDivision;
 
 /**
- * Elects without waiting for a time-out where a leader's connection has ended, as it does when its process dies. The followers
- * stand one after the other. Where the leader lives after all, those who still hear it refuse the pre-vote, and no term is lost.
+ * Starts elections without waiting for the timeout when a leader's connection closes, as it does when the leader's
+ * process dies. The followers campaign one after another. If the leader is in fact alive, the members that still hear
+ * from it reject the pre-vote, so the term doesn't change.
  */
 final class EarlyElections {
 
-    /** For the other followers to see their connections end. */
+    /** Time for the other followers to notice that their connections have closed. */
     private static final long FIRST_MILLIS = 20;
-    /** For one candidate's election. */
+    /** Time for one candidate's election. */
     private static final long TURN_MILLIS = 150;
 
     private EarlyElections() {}
@@ -34,11 +35,11 @@ final class EarlyElections {
     private static void doubt(RaftPeerId leader, RaftGroupId group, LocalMembers localMembers) {
         PatchedDivision division = localMembers.division(new GroupId(group.getUuid()));
         if (division != null && division.doubt(leader) && localMembers.votes().mayTakeOver()) {
-            after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), localMembers, division::standIfInDoubt);
+            after(FIRST_MILLIS + TURN_MILLIS * turn(division, leader), localMembers, division::campaignIfInDoubt);
         }
     }
 
-    /** Each group has another order, so that the leads spread. */
+    /** The order differs per group, so that leadership is spread over the nodes. */
     private static int turn(RaftServer.Division division, RaftPeerId leader) {
         List<String> left = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
@@ -52,7 +53,7 @@ final class EarlyElections {
     }
 
     private static void after(long millis, LocalMembers localMembers, Runnable task) {
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, localMembers.aside())
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, localMembers.blockingExecutor())
                 .execute(task);
     }
 }

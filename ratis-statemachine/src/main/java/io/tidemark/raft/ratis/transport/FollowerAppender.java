@@ -30,16 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a leader's entries and heartbeats to one follower. It has no thread: it works on its link's event loop, when the log
- * has grown, when an answer has come, and at every tick; where entries have to be read from the disk, aside.
+ * Sends a leader's entries and heartbeats to one follower. The appender has no thread of its own: it runs on its link's
+ * event loop when the log grows, when a response arrives, and on every tick. If entries must be read from disk, it runs
+ * on the executor for blocking work instead.
  */
 final class FollowerAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
 
-    /** Requests with entries under way. */
+    /** The maximum number of append requests in flight. */
     private static final int WINDOW = 8;
 
-    /** A follower that lacks no more than these gets them from the log's cache. */
+    /** A follower that lags by at most this many entries is served from the log's cache. */
     private static final long CACHED_ENTRIES = 16;
 
     /** The largest size of one request, unless a single entry is larger. */
@@ -49,25 +50,31 @@ final class FollowerAppender extends LogAppenderBase {
     private static final long INSTALL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long HEALTH_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Answers that don't come, although the connection lives: a follower's log that is closed forgets what waits for it. */
+    /**
+     * Timeouts for responses that never arrive on a live connection: when a follower's log closes, it drops its pending
+     * requests.
+     */
     private static final long HEARTBEAT_ANSWER_MAX_MILLIS = 3_000;
 
     private static final long ANSWER_MAX_MILLIS = 10_000;
     private static final long INSTALL_ANSWER_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** @param firstIndex of its entries; {@link RaftLog#INVALID_LOG_INDEX} for a heartbeat */
+    /** @param firstIndex the index of the request's first entry; {@link RaftLog#INVALID_LOG_INDEX} for a heartbeat */
     private record Sent(int generation, long firstIndex, Timestamp at) {
         boolean isHeartbeat() {
             return firstIndex == RaftLog.INVALID_LOG_INDEX;
         }
     }
 
-    /** The leadership's. The member's own rises a moment before its feeds are stopped, and is another leader's then. */
+    /**
+     * The term of this leadership. The member's current term increases shortly before its appenders are stopped, and
+     * then belongs to another leader.
+     */
     final long leaderTerm;
 
     private final PeerLink link;
     private final OrderedExecutor orderedExecutor;
-    private final Executor aside;
+    private final Executor blockingExecutor;
     private final Gate eventLoops;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final UUID group;
@@ -78,13 +85,13 @@ final class FollowerAppender extends LogAppenderBase {
     private volatile boolean stopped;
     private volatile long callId;
 
-    // Written in the lane only.
+    // Written only on the ordered executor.
     private final Deque<Sent> inFlight = new ArrayDeque<>();
-    private final SpareFollowerBatching batching = new SpareFollowerBatching(this::awaitCompany);
+    private final SpareFollowerBatching batching = new SpareFollowerBatching(this::scheduleBatchTimeout);
     private volatile boolean heartbeatInFlight;
     private volatile boolean coalescedHeartbeatInFlight;
 
-    /** Whether somebody waits for a heartbeat: a pulse won't do. */
+    /** Whether a full heartbeat was requested; a coalesced heartbeat isn't enough then. */
     private volatile boolean heartbeatAsked;
 
     private volatile long resumeNanos = System.nanoTime();
@@ -96,19 +103,23 @@ final class FollowerAppender extends LogAppenderBase {
 
     private boolean installAsked;
 
-    /** The event loop's. */
+    /** Owned by the event loop. */
     private long healthCheckNanos = resumeNanos;
 
-    /** When the next heartbeat may be due, or a pause ends; everything else wakes the appender. */
-    private volatile long lookAgainNanos = resumeNanos;
+    /** When the next heartbeat may be due or a backoff expires. All other events wake the appender directly. */
+    private volatile long nextCheckNanos = resumeNanos;
 
     FollowerAppender(
-            RaftServer.Division division, LeaderState leader, FollowerInfo follower, PeerLink link, Executor aside) {
+            RaftServer.Division division,
+            LeaderState leader,
+            FollowerInfo follower,
+            PeerLink link,
+            Executor blockingExecutor) {
         super(division, leader, follower);
         this.link = link;
-        leaderTerm = division.getInfo().getCurrentTerm(); // Ratis makes appenders under the division's monitor.
-        orderedExecutor = new OrderedExecutor(aside);
-        this.aside = aside;
+        leaderTerm = division.getInfo().getCurrentTerm(); // Ratis holds the division's monitor here.
+        orderedExecutor = new OrderedExecutor(blockingExecutor);
+        this.blockingExecutor = blockingExecutor;
         eventLoops = Member.of(division).eventLoops();
         group = division.getMemberId().getGroupId().getUuid();
     }
@@ -157,7 +168,10 @@ final class FollowerAppender extends LogAppenderBase {
         return !inFlight.isEmpty();
     }
 
-    /** The time until the next heartbeat, which waits for the last one's answer: a follower that hangs gets just one. */
+    /**
+     * The time until the next heartbeat. A heartbeat waits for the response to the previous one, so a hung follower
+     * gets only one.
+     */
     @Override
     public long getHeartbeatWaitTimeMs() {
         long wait = super.getHeartbeatWaitTimeMs();
@@ -192,7 +206,10 @@ final class FollowerAppender extends LogAppenderBase {
         orderedExecutor.run(() -> guarded(action), false);
     }
 
-    /** What one appender fails with is no other's trouble, and no news where its division is closing. */
+    /**
+     * Runs the action and logs its failure, so that other appenders are unaffected. Failures are expected while the
+     * division is closing.
+     */
     void guarded(Runnable action) {
         try {
             action.run();
@@ -210,28 +227,28 @@ final class FollowerAppender extends LogAppenderBase {
         if (nowNanos - healthCheckNanos > HEALTH_CHECK_NANOS && isRunning()) {
             healthCheckNanos = nowNanos;
             getLeaderState().checkHealth(getFollower());
-            inOrderedExecutor(this::giveUpAnswers);
+            inOrderedExecutor(this::expireRequests);
         }
-        if (nowNanos - lookAgainNanos >= 0 && nowNanos - resumeNanos >= 0 && isRunning()) {
+        if (nowNanos - nextCheckNanos >= 0 && nowNanos - resumeNanos >= 0 && isRunning()) {
             if (shouldSendAppendEntries()) {
                 pumpSoon();
             } else {
-                lookAgainNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
+                nextCheckNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
             }
         }
     }
 
-    /** On the event loop: whether a heartbeat is due that need not say more than that the leader lives. */
+    /** On the event loop: whether a heartbeat is due that only needs to show that the leader is alive. */
     boolean isCoalescedHeartbeatDue(long nowNanos) {
-        return nowNanos - lookAgainNanos >= 0 && getHeartbeatWaitTimeMs() <= 0 && isCoalescedHeartbeatEnough();
+        return nowNanos - nextCheckNanos >= 0 && getHeartbeatWaitTimeMs() <= 0 && isCoalescedHeartbeatEnough();
     }
 
-    /** Whether a pulse that leaves now spares the next heartbeat. */
+    /** Whether a coalesced heartbeat sent now can replace the next heartbeat. */
     boolean joinsCoalescedHeartbeat() {
         return getHeartbeatWaitTimeMs() <= quarterTimeoutMillis() && isCoalescedHeartbeatEnough();
     }
 
-    /** The follower lacks no entry, and knows what is committed. */
+    /** True only if the follower has all entries and knows the commit index. */
     private boolean isCoalescedHeartbeatEnough() {
         if (!isRunning()
                 || state == FollowerState.PROBE
@@ -251,7 +268,7 @@ final class FollowerAppender extends LogAppenderBase {
         getFollower().updateLastRpcSendTime(true);
     }
 
-    /** @param followed whether the follower took it for a heartbeat; else it gets one */
+    /** @param followed whether the follower accepted the coalesced heartbeat; if not, it gets a full one */
     void coalescedHeartbeatAnswered(Timestamp sentAt, boolean followed) {
         coalescedHeartbeatInFlight = false;
         if (followed) {
@@ -270,7 +287,7 @@ final class FollowerAppender extends LogAppenderBase {
         orderedExecutor.run(pump, readsDisk());
     }
 
-    /** In the lane. */
+    /** On the ordered executor. */
     private void resume() {
         if (readsDisk()) {
             notifyLogAppender();
@@ -301,7 +318,7 @@ final class FollowerAppender extends LogAppenderBase {
             if (isRunning()
                     && e instanceof RaftLogIOException
                     && getRaftLog().getStartIndex() <= getFollower().getNextIndex()) {
-                // No purge took the entry: its file is damaged. The member is opened again, and its log examined.
+                // The entry wasn't purged, so its file is corrupt. The member is reopened and its log verified.
                 stopped = true;
                 getServer().getStateMachine().event().notifyLogFailed(e, LogEntryProto.getDefaultInstance());
             } else if (isRunning()) {
@@ -312,29 +329,29 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     /**
-     * Goes on behind what the follower is known to hold, such as after a purge that overtook the reading of an entry. Ratis'
-     * own restart would make a stranger of the follower, which nothing but a change of members makes a voter again.
+     * Resumes after the follower's match index, for example after an entry was purged while being read. Ratis' own
+     * restart would make the leader treat the follower as a non-member until the next membership change.
      */
     private void startAgain() {
-        forget();
+        discardInFlight();
         getFollower().setNextIndex(getFollower().getMatchIndex() + 1);
-        pause();
+        backOff();
     }
 
-    /** False where nothing is to be sent now. */
+    /** Returns false if there is nothing to send now. */
     private boolean sendNext() throws RaftLogIOException {
         boolean probes = state == FollowerState.PROBE && !heartbeatInFlight;
         boolean due = probes || getHeartbeatWaitTimeMs() <= 0;
         if (!due && !hasAppendEntries()) {
             return false;
         }
-        on(installs() ? Event.SNAPSHOT_NEEDED : Event.NO_SNAPSHOT_NEEDED);
+        on(requestSnapshotIfNeeded() ? Event.SNAPSHOT_NEEDED : Event.NO_SNAPSHOT_NEEDED);
         if (!due && (state != FollowerState.REPLICATE || inFlight.size() >= WINDOW || !link.isWritable())) {
             return false;
         }
         if (due) {
             heartbeatAsked = false;
-            resetHeartbeatTrigger(); // Before the request is made: one that is asked for from now on is another one.
+            resetHeartbeatTrigger(); // Before the request is built, so that a later trigger isn't lost.
         }
         if (due || getLeaderState().isFollowerBootstrapping(getFollower())) {
             long id = callId;
@@ -345,20 +362,20 @@ final class FollowerAppender extends LogAppenderBase {
             }
             return request != null;
         }
-        AppendRequest next = isHeldBack() ? null : nextEntries();
+        AppendRequest next = isWaitingForBatch() ? null : nextEntries();
         if (next != null) {
             send(next);
         }
         return next != null;
     }
 
-    /** In the lane. */
+    /** On the ordered executor. */
     private void on(Event event) {
         FollowerState next = state.after(event);
         state = next;
     }
 
-    private boolean isHeldBack() throws RaftLogIOException {
+    private boolean isWaitingForBatch() throws RaftLogIOException {
         long end = getRaftLog().getNextIndex();
         LogEntryProto newest = getRaftLog().get(end - 1);
         return newest != null
@@ -366,7 +383,7 @@ final class FollowerAppender extends LogAppenderBase {
                 && batching.holdsBack(end - getFollower().getNextIndex(), newest.getSerializedSize());
     }
 
-    private void awaitCompany() {
+    private void scheduleBatchTimeout() {
         link.after(
                 SpareFollowerBatching.WAIT_MILLIS,
                 () -> inOrderedExecutor(() -> {
@@ -375,7 +392,7 @@ final class FollowerAppender extends LogAppenderBase {
                 }));
     }
 
-    /** Null where the log doesn't hold what the follower needs. */
+    /** Null if the log no longer has the entries that the follower needs. */
     private @Nullable AppendRequest nextEntries() throws RaftLogIOException {
         RaftLog log = getRaftLog();
         long first = getFollower().getNextIndex();
@@ -432,7 +449,7 @@ final class FollowerAppender extends LogAppenderBase {
         });
     }
 
-    /** A heartbeat, or entries for a member that isn't one yet. */
+    /** Sends a heartbeat, or entries for a member that is still bootstrapping. */
     private void send(AppendEntriesRequestProto request) {
         int entries = request.getEntriesCount();
         boolean heartbeat = entries == 0;
@@ -453,7 +470,7 @@ final class FollowerAppender extends LogAppenderBase {
                 inOrderedExecutor(() -> {
                     answered(sent, AppendResponse.of(reply));
                     if (isRunning()) {
-                        getLeaderState().onAppendEntriesReply(FollowerAppender.this, reply); // Reads may wait for it.
+                        getLeaderState().onAppendEntriesReply(FollowerAppender.this, reply); // Reads may await it.
                     }
                 });
             }
@@ -481,8 +498,8 @@ final class FollowerAppender extends LogAppenderBase {
         switch (answer.result()) {
             case SUCCESS -> succeeded(answer);
             case NOT_LEADER -> {
-                heardTerm(answer.term());
-                pause();
+                onHigherTerm(answer.term());
+                backOff();
             }
             case INCONSISTENCY -> {
                 if (current) {
@@ -494,9 +511,12 @@ final class FollowerAppender extends LogAppenderBase {
         resume();
     }
 
-    /** For a later term Ratis ends the leadership, and syncs that term: event loops are kept away until they can see the end. */
-    private void heardTerm(long term) {
-        aside.execute(() -> guarded(() -> {
+    /**
+     * On a higher term Ratis steps down and syncs that term, so event loops are kept out until they can see the
+     * step-down.
+     */
+    private void onHigherTerm(long term) {
+        blockingExecutor.execute(() -> guarded(() -> {
             boolean stepsDown = false;
             eventLoops.shut();
             try {
@@ -518,9 +538,10 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     /**
-     * What both know to be committed the follower holds as the leader does. The answer that said so may have been lost, and to
-     * entries that it has committed it says no more than that it has them. What only the follower knows to be committed says
-     * nothing: a later leader may have committed other entries there.
+     * Advances the match index. Entries that both sides know to be committed are identical on both. This covers a lost
+     * response: when entries that it has committed are resent, the follower reports only that it has them. The
+     * follower's commit index alone proves nothing, because a later leader may have committed different entries at
+     * those indexes.
      */
     private void match(AppendResponse answer) {
         long committed = Math.min(answer.commitIndex(), getRaftLog().getLastCommittedIndex());
@@ -534,11 +555,11 @@ final class FollowerAppender extends LogAppenderBase {
         }
     }
 
-    /** What is under way behind it will be refused as well, and is no news then. */
+    /** Handles a log mismatch. Later requests in flight will be rejected too, and those rejections are ignored. */
     private void inconsistent(Sent sent, AppendResponse answer) {
-        forget();
-        // Ratis never goes back behind what a follower has acknowledged.
-        // But a shortened file or a restored disk takes that away.
+        discardInFlight();
+        // Ratis never goes back before an index that a follower has acknowledged, but a truncated file or a restored
+        // disk can lose such entries.
         boolean hasForgotten = answer.nextIndex() <= getFollower().getMatchIndex();
         long next =
                 hasForgotten ? answer.nextIndex() : getNextIndexForInconsistency(sent.firstIndex(), answer.nextIndex());
@@ -546,7 +567,7 @@ final class FollowerAppender extends LogAppenderBase {
         getFollower().setNextIndex(next);
         match(answer);
         if (next >= sent.firstIndex()) {
-            pause();
+            backOff();
         }
     }
 
@@ -556,16 +577,19 @@ final class FollowerAppender extends LogAppenderBase {
         }
         LOG.debug("{}: not appended, failures={} cause={}", this, failures, reason);
         Sent first = inFlight.peekFirst();
-        forget();
+        discardInFlight();
         on(Event.REQUEST_FAILED);
         if (first != null) {
             getFollower().computeNextIndex(getNextIndexForError(first.firstIndex()));
         }
-        pause();
+        backOff();
     }
 
-    /** The next heartbeat then says what entries the follower should have: if it lacks some, it says so. */
-    private void giveUpAnswers() {
+    /**
+     * Expires unanswered requests. The next heartbeat states which entries the follower should have, and the follower
+     * reports any that are missing.
+     */
+    private void expireRequests() {
         Timestamp heartbeat = getFollower().getLastHeartbeatSendTime();
         if (heartbeatInFlight && heartbeat.elapsedTimeMs() > HEARTBEAT_ANSWER_MAX_MILLIS) {
             heartbeatInFlight = false;
@@ -578,7 +602,7 @@ final class FollowerAppender extends LogAppenderBase {
         }
     }
 
-    private void forget() {
+    private void discardInFlight() {
         generation++;
         inFlight.clear();
         heartbeatInFlight = false;
@@ -587,24 +611,27 @@ final class FollowerAppender extends LogAppenderBase {
     private void installed(long index) {
         FollowerInfo follower = getFollower();
         if (index < Math.min(follower.getMatchIndex(), follower.getNextIndex())) {
-            return; // An answer of long ago.
+            return; // A stale response.
         }
-        forget();
+        discardInFlight();
         follower.setSnapshotIndex(index);
         getLeaderState().onFollowerCommitIndex(follower, index);
         follower.updateNextIndex(index + 1);
     }
 
-    /** Twice as long as the last time, where nothing has succeeded since. */
-    private void pause() {
+    /** Backs off. The delay doubles with each failure since the last success. */
+    private void backOff() {
         long millis = Math.min(PAUSE_MAX_MILLIS, 1L << Math.min(failures, 8));
         failures++;
         resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        lookAgainNanos = resumeNanos;
+        nextCheckNanos = resumeNanos;
     }
 
-    /** Whether the follower needs what the log doesn't hold any more; it's told so, now and then. */
-    private boolean installs() {
+    /**
+     * Whether the follower needs entries that the log no longer has. If so, periodically tells it to install a
+     * snapshot.
+     */
+    private boolean requestSnapshotIfNeeded() {
         TermIndex first = firstAfterSnapshot();
         if (first == null) {
             return false;
@@ -621,14 +648,16 @@ final class FollowerAppender extends LogAppenderBase {
         return true;
     }
 
-    /** The follower's snapshot has to hold all entries before this one; null if it needs none. */
+    /** The follower's snapshot must include all entries before this one; null if it needs no snapshot. */
     private @Nullable TermIndex firstAfterSnapshot() {
         TermIndex first = firstWithKnownPrevious();
         if (getLeaderState().isFollowerBootstrapping(getFollower())) {
-            // An older snapshot might name a former member of its id, and the entries after that would make it a voter.
+            // An older snapshot might include a former member with the same id, and the entries after it would make
+            // this member a voter.
             return first == null ? null : later(first, getServer().getRaftConf().getLogEntryIndex() + 1);
         }
-        // A group may begin with a seed, which no entry tells of. Before its first commit, all that run have the seed.
+        // A group may start from a seed, which isn't in the log. Before the group's first commit, all running members
+        // have the seed.
         boolean mayLackSeed = getFollower().getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
                 && getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX
                 && !Member.machineOf(getServer()).beganEmpty();
@@ -636,8 +665,9 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     /**
-     * Where the log goes on for a follower that it doesn't reach; null for one that it does. Ratis names its first entry, also if
-     * the term of the one before is gone. A follower whose snapshot ends there would install nothing, and be asked for ever.
+     * The entry at which replication resumes for a follower that needs a snapshot; null if it needs none. Ratis returns
+     * the log's first entry even if the term of the previous entry is unknown. A follower whose snapshot ends at that
+     * previous entry would install nothing and be asked forever.
      */
     private @Nullable TermIndex firstWithKnownPrevious() {
         TermIndex first = shouldNotifyToInstallSnapshot();
@@ -653,7 +683,7 @@ final class FollowerAppender extends LogAppenderBase {
         return first != null && first.getIndex() >= index ? first : TermIndex.valueOf(leaderTerm, index);
     }
 
-    /** Ratis makes the request under the division's monitor. */
+    /** Ratis builds the request while holding the division's monitor. */
     private void askToInstall(TermIndex first) {
         installAsked = true;
         installAgainNanos = System.nanoTime() + INSTALL_PAUSE_NANOS;
@@ -690,9 +720,9 @@ final class FollowerAppender extends LogAppenderBase {
                 follower.setAttemptedToInstallSnapshot();
                 installed(reply.getSnapshotIndex());
             }
-            case NOT_LEADER -> heardTerm(reply.getTerm());
+            case NOT_LEADER -> onHigherTerm(reply.getTerm());
             case IN_PROGRESS, SNAPSHOT_UNAVAILABLE -> {
-                // It is asked again.
+                // The request is repeated later.
             }
             default -> LOG.error("{}: the follower refuses to install: {}", this, reply.getResult());
         }

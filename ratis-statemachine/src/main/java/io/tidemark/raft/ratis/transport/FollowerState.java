@@ -1,6 +1,6 @@
 package io.tidemark.raft.ratis.transport;
 
-/** What a leader sends to one follower. Heartbeats are sent in every state. */
+/** A leader's replication state for one follower. Heartbeats are sent in every state. */
 enum FollowerState {
     /** The follower hasn't answered since the start or since the last failure. It gets no entries. */
     PROBE,
@@ -17,7 +17,7 @@ enum FollowerState {
         NO_SNAPSHOT_NEEDED
     }
 
-    /** All transitions. */
+    /** The state that follows the event. */
     FollowerState after(Event event) {
         return switch (event) {
             case ANSWERED -> this == PROBE ? REPLICATE : this;

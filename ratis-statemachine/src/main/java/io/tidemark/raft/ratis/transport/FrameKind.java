@@ -2,29 +2,30 @@ package io.tidemark.raft.ratis.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a frame carries. Codes are part of the wire format. */
+/** The type of a frame. The codes are part of the wire format. */
 enum FrameKind {
     /** The first frame in each direction: {@link Handshake}. */
     HELLO(1),
+    /** AppendEntries as Ratis' protobuf: heartbeats, and entries for a member that is being added. */
     APPEND(2),
     VOTE(3),
     INSTALL(4),
-    STAND(5),
-    TERMS(6),
-    PULSE(7),
-    /** The dialling node's last word of the {@link Handshake}. */
+    START_ELECTION(5),
+    TERM_QUERY(6),
+    COALESCED_HEARTBEAT(7),
+    /** The dialling node's last message of the {@link Handshake}. */
     PROOF(8),
     /** {@link AppendRequest}. */
     ENTRIES(9),
     /** A {@link #VOTE} whose candidate needs all voters: see {@link VoteStore#needsAllVoters}. */
     UNANIMOUS_VOTE(10),
-    /** {@link HandshakeListener#progress}, answered by the other node's. */
+    /** {@link HandshakeListener#progress}; the response carries the other node's progress. */
     PROGRESS(11),
     /** Asks a leader to prove its term: see {@link VoteStore#checkMayFollow}. From feature level 7 on. */
     PROVE(12),
-    /** The answer to a request: a message whose type its kind tells. */
+    /** The response to a request. The request's kind determines the message type. */
     ANSWER(16),
-    /** The request wasn't handled: why, in UTF-8. */
+    /** The request was rejected; the payload is the reason in UTF-8. */
     REFUSAL(17);
 
     private static final FrameKind[] KINDS = values();
@@ -39,7 +40,7 @@ enum FrameKind {
         return code;
     }
 
-    /** Null for a code that isn't known. */
+    /** Null for an unknown code. */
     static @Nullable FrameKind of(byte code) {
         for (FrameKind kind : KINDS) {
             if (kind.code == code) {

@@ -10,15 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts what a connection brings into frames; each payload is copied once. The first frames are the {@link Handshake}'s: until
- * it is over, the other node gets no memory. A connection that sends anything else than frames is closed.
+ * Splits a connection's input into frames, copying each payload once. The first frames belong to the {@link Handshake};
+ * until it completes, only small frames are accepted, so that an unauthenticated node can't use up memory. A connection
+ * that sends anything other than valid frames is closed.
  */
 abstract class FrameReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(FrameReader.class);
 
     private final Handshake handshake;
     private final ByteBuf header = Unpooled.buffer(Frames.HEADER_BYTES, Frames.HEADER_BYTES);
-    private boolean greeted;
+    private boolean handshakeDone;
     private byte @Nullable [] payload;
     private int filled;
 
@@ -27,13 +28,13 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
     }
 
     boolean isGreeted() {
-        return greeted;
+        return handshakeDone;
     }
 
-    /** The other node belongs to the cluster: frames follow. On the connection's event loop. */
-    void greeted() {}
+    /** Called on the connection's event loop once the handshake has authenticated the other node. */
+    void handshakeDone() {}
 
-    /** On the connection's event loop. The payload is the receiver's. */
+    /** Called on the connection's event loop. The callee owns the payload. */
     abstract void frame(FrameKind kind, long number, byte[] payload) throws IOException;
 
     @Override
@@ -46,7 +47,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** True where a frame was completed. */
+    /** Returns true if a complete frame was read. */
     private boolean read(ByteBuf in) throws IOException {
         if (payload == null) {
             in.readBytes(header, Math.min(in.readableBytes(), header.writableBytes()));
@@ -54,7 +55,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             int length = header.getInt(0);
-            if (length < 0 || length > (greeted ? Frames.PAYLOAD_BYTES_MAX : Handshake.BYTES_MAX)) {
+            if (length < 0 || length > (handshakeDone ? Frames.PAYLOAD_BYTES_MAX : Handshake.BYTES_MAX)) {
                 throw new IOException("a frame of " + length + " bytes");
             }
             payload = new byte[length];
@@ -74,11 +75,11 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
         if (kind == null) {
             throw new IOException("a frame of an unknown kind");
         }
-        if (greeted) {
+        if (handshakeDone) {
             frame(kind, number, whole);
         } else if (handshake.take(kind, whole)) {
-            greeted = true;
-            greeted();
+            handshakeDone = true;
+            handshakeDone();
         }
         return true;
     }

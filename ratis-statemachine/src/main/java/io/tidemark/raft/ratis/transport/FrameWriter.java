@@ -17,7 +17,7 @@ final class FrameWriter {
         return channel;
     }
 
-    /** Nothing happens where the connection is closed. */
+    /** Drops the frame if the connection is closed. */
     void write(ByteBuf frame) {
         if (!channel.isActive()) {
             frame.release();

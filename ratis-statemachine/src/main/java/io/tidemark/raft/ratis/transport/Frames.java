@@ -15,28 +15,28 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The wire format: the payload's length (4 bytes), the {@link FrameKind} (1), the number of the request (8), big endian, and
- * the payload.
+ * Encodes and decodes frames. The wire format is big-endian: payload length (4 bytes), {@link FrameKind} (1), request
+ * number (8), then the payload.
  */
 final class Frames {
     static final int HEADER_BYTES = 13;
     static final int KIND_AT = 4;
     static final int NUMBER_AT = 5;
 
-    /** An entry's limit and what surrounds it fit in. */
+    /** Large enough for an entry of the maximum size and its envelope. */
     static final int PAYLOAD_BYTES_MAX = 8 << 20;
 
     private static final int GROUP_BYTES = 16;
 
     private Frames() {}
 
-    /** Its {@link #number} is to be set. */
+    /** The caller must set the frame's {@link #number}. */
     static ByteBuf encode(FrameKind kind, MessageLite message) {
         int length = message.getSerializedSize();
         return write(message, length, frame(kind, length));
     }
 
-    /** Appends a message, for which there must be room. */
+    /** Appends a message; the frame must have enough capacity. */
     static ByteBuf write(MessageLite message, int length, ByteBuf frame) {
         try {
             CodedOutputStream out = CodedOutputStream.newInstance(frame.internalNioBuffer(frame.writerIndex(), length));
@@ -49,17 +49,17 @@ final class Frames {
         return frame.writerIndex(frame.writerIndex() + length);
     }
 
-    /** Its {@link #number} is to be set. */
+    /** The caller must set the frame's {@link #number}. */
     static ByteBuf encode(FrameKind kind, byte[] payload) {
         return frame(kind, payload.length).writeBytes(payload);
     }
 
-    /** Its {@link #number} is to be set. */
+    /** The caller must set the frame's {@link #number}. */
     static ByteBuf encode(FrameKind kind, String text) {
         return encode(kind, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Begins a frame whose payload will have this length. Its {@link #number} is to be set. */
+    /** Starts a frame for a payload of the given length. The caller must set the frame's {@link #number}. */
     static ByteBuf frame(FrameKind kind, int length) {
         return PooledByteBufAllocator.DEFAULT
                 .directBuffer(HEADER_BYTES + length)
@@ -96,7 +96,7 @@ final class Frames {
         return parse(parser, payload, 0, payload.length);
     }
 
-    /** A message in the middle of a payload, whose bytes it shares. */
+    /** Parses a message from part of a payload, sharing the payload's bytes. */
     static <M> M parse(Parser<M> parser, byte[] payload, int offset, int length) throws IOException {
         CodedInputStream in =
                 UnsafeByteOperations.unsafeWrap(payload, offset, length).newCodedInput();

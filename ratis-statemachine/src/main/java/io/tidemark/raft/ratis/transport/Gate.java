@@ -5,9 +5,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Lets short tasks through side by side while nobody has shut it. A task never waits at it: it is turned away. Any thread. */
+/**
+ * A guard that admits short tasks concurrently while it is open. A task never blocks on a shut gate; it is rejected.
+ * Thread-safe.
+ */
 public final class Gate {
-    /** Who shuts the gate may be one of the tasks, or hold what one of them needs. */
+    /**
+     * The wait is bounded because the thread that shuts the gate may be one of the tasks, or hold a lock that a task
+     * needs.
+     */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -15,7 +21,7 @@ public final class Gate {
     private final AtomicInteger inside = new AtomicInteger();
     private final AtomicInteger shutBy = new AtomicInteger();
 
-    /** False where the gate is shut; else {@link #leave} has to follow. */
+    /** Returns false if the gate is shut; otherwise the caller must call {@link #leave}. */
     public boolean enter() {
         inside.incrementAndGet();
         if (shutBy.get() > 0) {
@@ -29,7 +35,7 @@ public final class Gate {
         inside.decrementAndGet();
     }
 
-    /** What the task returns; false where the gate is shut, and it hasn't run. */
+    /** Runs the task and returns its result. Returns false without running it if the gate is shut. */
     public boolean pass(BooleanSupplier task) {
         if (!enter()) {
             return false;
@@ -41,7 +47,7 @@ public final class Gate {
         }
     }
 
-    /** Turns tasks away until {@link #open}, and waits up to a second for those that are inside. */
+    /** Rejects new tasks until {@link #open}, and waits up to a second for running tasks to finish. */
     public void shut() {
         shutBy.incrementAndGet();
         long beganNanos = System.nanoTime();
@@ -50,7 +56,7 @@ public final class Gate {
         }
     }
 
-    /** Takes back one {@link #shut}. */
+    /** Undoes one {@link #shut}. */
     public void open() {
         shutBy.decrementAndGet();
     }

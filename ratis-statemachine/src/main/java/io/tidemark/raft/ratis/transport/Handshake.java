@@ -10,20 +10,23 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * What two nodes say on a new connection before anything else is taken: the version that they speak, the proofs of
- * {@link ClusterSecret}, and their {@link HandshakeListener}, each only to a node that has given its proof.
- * Owned by the connection's event loop.
+ * The handshake on a new Raft connection, which precedes all other frames. The nodes exchange the protocol version, the
+ * proofs of {@link ClusterSecret}, and the introductions from their {@link HandshakeListener}. An introduction is sent
+ * only to a node that has authenticated. Owned by the connection's event loop.
  */
 abstract class Handshake {
-    /** In front of the dialling node's nonce. Names the greeting's own form; what follows it goes by {@link FeatureLevels}. */
+    /**
+     * Precedes the dialling node's nonce. Versions only the handshake; later frames are versioned by {@link
+     * FeatureLevels}.
+     */
     static final String VERSION = "tidemark-raft 4";
 
-    /** The largest size of a frame from a node that has proved nothing yet. */
+    /** The maximum frame size from an unauthenticated node. */
     static final int BYTES_MAX = 512;
 
     static final String REFUSED = "the nodes don't share cluster.name and cluster.authorization";
 
-    /** Where this node's part is sent to. */
+    /** Sends this node's handshake frames. */
     final Consumer<ByteBuf> out;
 
     final HandshakeListener handshakeListener;
@@ -41,7 +44,10 @@ abstract class Handshake {
                 .toByteArray();
     }
 
-    /** Takes the other node's introduction, unless it shares no feature level, or is of another cluster with the same secret. */
+    /**
+     * Accepts the other node's introduction, unless that node shares no feature level with this one or belongs to
+     * another cluster with the same secret.
+     */
     final void meet(Introduction theirs) throws IOException {
         FeatureLevels levels = new FeatureLevels(theirs.getOldestLevel(), theirs.getNewestLevel());
         if (!levels.overlaps(FeatureLevels.BUILD)) {
@@ -60,14 +66,14 @@ abstract class Handshake {
     }
 
     /**
-     * Takes the other node's next word.
+     * Processes the other node's next handshake frame.
      *
-     * @return true once it has proved that it belongs to the cluster
-     * @throws IOException where it doesn't
+     * @return true once that node has proved that it belongs to the cluster
+     * @throws IOException if the handshake fails
      */
     abstract boolean take(FrameKind kind, byte[] payload) throws IOException;
 
-    /** The side that was dialled. */
+    /** The side that accepted the connection. */
     static final class Accepting extends Handshake {
         private final ClusterSecret secret;
         private final byte[] nonce = ClusterSecret.nonce();
@@ -107,7 +113,7 @@ abstract class Handshake {
         }
     }
 
-    /** The side that dials, and speaks first. */
+    /** The side that dials and sends the first frame. */
     static final class Dialling extends Handshake {
         private final ClusterSecret secret;
         private final byte[] nonce = ClusterSecret.nonce();

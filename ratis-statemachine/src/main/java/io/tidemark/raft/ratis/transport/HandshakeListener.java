@@ -4,12 +4,15 @@ import io.tidemark.raft.ratis.proto.Introduction;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** What this node tells others of itself on a new connection, and learns of them. Called on event loops. */
+/**
+ * Supplies this node's introduction for the handshake of a new connection, and receives the introductions of other
+ * nodes. Called on event loops.
+ */
 public interface HandshakeListener {
-    /** For the node of that {@link #digest}. */
+    /** The introduction for the node with the given {@link #digest}. */
     Introduction to(long receiver);
 
-    /** What is told again and again on a connection that stays: how far this node's run has come. */
+    /** The introduction that is sent periodically on an open connection, to report this node's current run number. */
     default Introduction progress() {
         return to(0);
     }
@@ -17,7 +20,7 @@ public interface HandshakeListener {
     /** Another node of this cluster has introduced itself. */
     default void heard(Introduction theirs) {}
 
-    /** What stands for a peer id in an introduction. */
+    /** The hash that represents a peer id in an introduction. */
     static long digest(String peer) {
         return UUID.nameUUIDFromBytes(peer.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     }

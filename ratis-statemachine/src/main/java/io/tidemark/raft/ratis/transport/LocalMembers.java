@@ -23,18 +23,18 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's members, as all connections from other nodes reach them. Any thread.
+ * The access to this node's members that all inbound connections share. Thread-safe.
  *
- * @param isOpen whether requests reach a group's member here
- * @param aside for what may block
- * @param votes makes a vote durable before it is given
+ * @param isOpen whether a group's local member accepts requests
+ * @param blockingExecutor the executor for blocking work
+ * @param votes makes a vote durable before it is granted
  */
 record LocalMembers(
         PeerId self,
         ByteString selfBytes,
         RaftServer server,
         Predicate<GroupId> isOpen,
-        Executor aside,
+        Executor blockingExecutor,
         VoteStore votes) {
     static final String NOT_OPEN = "the group isn't open here";
 
@@ -43,7 +43,7 @@ record LocalMembers(
                 RaftGroupId.valueOf(envelope.getRaftGroupId().getId()).getUuid());
     }
 
-    /** Null where the group isn't open, or has just been closed. */
+    /** Null if the group isn't open or has just been closed. */
     @Nullable
     PatchedDivision division(GroupId group) {
         try {
@@ -53,7 +53,7 @@ record LocalMembers(
         }
     }
 
-    /** Begins a request, unless the member is closing. Whatever goes wrong fails the result. */
+    /** Starts a request, unless the member is closing. Any error fails the returned future. */
     static <T> CompletableFuture<T> serve(PatchedDivision division, Callable<CompletableFuture<T>> request) {
         Gate requests = Member.of(division).requests();
         if (!division.getInfo().isAlive() || !requests.enter()) {
@@ -69,7 +69,7 @@ record LocalMembers(
         }
     }
 
-    /** Runs what may make the member sync a term or a vote. Blocks. */
+    /** Runs a task that may make the member sync a term or a vote, while keeping event loops out. Blocks. */
     static void apartFromEventLoops(RaftServer.Division division, Runnable task) {
         Member.of(division).eventLoops().shut();
         try {
@@ -91,11 +91,11 @@ record LocalMembers(
     }
 
     /** Blocks. */
-    StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
+    StartLeaderElectionReplyProto campaign(StartLeaderElectionRequestProto request) throws IOException {
         if (!votes.mayTakeOver()) {
             throw new IOException("the disk of " + self + " is full, too");
         }
-        votes.checkMayStand(group(request.getServerRequest()));
+        votes.checkMayCampaign(group(request.getServerRequest()));
         return server.startLeaderElection(request);
     }
 
@@ -108,14 +108,15 @@ record LocalMembers(
         }
         RequestVoteReplyProto reply = server.requestVote(request);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-            votes.keep(group);
+            votes.syncTermAndVote(group);
         }
         return counted(reply);
     }
 
     /**
-     * A candidate of Ratis (3.3.0) ignores a vote that names an empty log, for fear of a wiped disk. Here such a disk makes
-     * another peer, and a member that has lost its log doesn't start: this one is a founder that no leader has reached yet.
+     * A Ratis 3.3.0 candidate ignores a vote that reports an empty log, to guard against a wiped disk. In Tidemark a
+     * wiped disk yields a new peer id, and a member that has lost its log doesn't start. The voter is therefore an
+     * initial member that no leader has reached yet, and its vote must count.
      */
     private static RequestVoteReplyProto counted(RequestVoteReplyProto vote) {
         return vote.toBuilder().clearLastEntry().build();
@@ -128,7 +129,10 @@ record LocalMembers(
         return votes.vouchesFor(group, term) ? term : -1;
     }
 
-    /** Puts off the election of a member that follows this leader in this term; another one's leader has to say more. */
+    /**
+     * Handles a coalesced heartbeat: resets the election timer if the member follows this leader in this term.
+     * Otherwise returns false, and the leader must send a full heartbeat.
+     */
     boolean follows(GroupId group, RaftPeerId leader, long term) {
         PatchedDivision division = division(group);
         if (division == null) {
@@ -139,8 +143,8 @@ record LocalMembers(
                 && info.getCurrentTerm() == term
                 && leader.equals(info.getLeaderId());
         if (follows) {
-            division.heardLeader();
-            Member.of(division).heardLeader();
+            division.onLeaderContact();
+            Member.of(division).onLeaderContact();
         }
         return follows;
     }

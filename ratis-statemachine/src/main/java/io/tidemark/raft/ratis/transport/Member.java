@@ -4,16 +4,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** What the transport keeps for one opening of a division, and what it asks of that division's state machine. Any thread. */
+/**
+ * The transport's state for one opening of a division, and its interface to that division's state machine. Thread-safe.
+ */
 public final class Member {
-    /** The state machine of each division that uses this transport. */
+    /** Implemented by the state machine of each division that uses this transport. */
     public interface Machine {
         Member member();
 
-        /** Whether somebody waits for what a follower has applied. */
+        /** Whether anything waits for entries to be applied on followers. */
         boolean isAwaitedOnFollowers();
 
-        /** Whether the group is known to have begun with nothing, so that its log from the first entry on is all of it. */
+        /**
+         * Whether the group is known to have started empty, so that its log from the first entry on determines its
+         * whole state.
+         */
         boolean beganEmpty();
     }
 
@@ -31,19 +36,23 @@ public final class Member {
     }
 
     /**
-     * Ratis syncs a new term or a vote under the division's monitor. So an event loop takes the monitor only inside this gate,
-     * after it has seen there that the member leads or knows its leader. Whatever may bring a term or a vote shuts the gate first.
+     * The gate that keeps event loops from blocking on the division's monitor, which Ratis holds while it syncs a new
+     * term or a vote. An event loop takes the monitor only inside this gate, after checking there that the member is
+     * the leader or knows its leader. Any operation that may change the term or vote shuts the gate first.
      */
     public Gate eventLoops() {
         return eventLoops;
     }
 
-    /** For other members' requests. Shut before the division closes: Ratis logs each late one with a stack trace. */
+    /**
+     * The gate for other members' requests. Shut before the division closes, because Ratis logs each late request with
+     * a stack trace.
+     */
     public Gate requests() {
         return requests;
     }
 
-    /** The last entry that a leader has called committed; -1 for none. This member may lack it. */
+    /** The highest commit index received from a leader; -1 for none. This member may not have that entry yet. */
     public long leaderCommit() {
         return leaderCommit.get();
     }
@@ -52,12 +61,14 @@ public final class Member {
         leaderCommit.accumulateAndGet(index, Math::max);
     }
 
-    /** When this member last had a request from a leader of its term or a later one, or else was opened. */
-    public long heardLeaderAtNanos() {
+    /**
+     * When this member last received a request from a leader of its own or a later term; initially, when it was opened.
+     */
+    public long leaderContactAtNanos() {
         return heardAtNanos;
     }
 
-    void heardLeader() {
+    void onLeaderContact() {
         heardAtNanos = System.nanoTime();
     }
 }

@@ -9,20 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one at a time and in their order: at once on the event loop that all of them come from, or, where one may block,
- * that one and those behind it aside.
+ * Runs tasks one at a time, in order. All tasks are submitted from one event loop and normally run there immediately. A
+ * task that may block runs on another executor, together with the tasks queued after it.
  */
 final class OrderedExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(OrderedExecutor.class);
 
-    private final Executor aside;
+    private final Executor blockingExecutor;
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-    /** Waiting tasks and the running one. */
+    /** The number of queued tasks, including the running one. */
     private final AtomicInteger count = new AtomicInteger();
 
-    OrderedExecutor(Executor aside) {
-        this.aside = aside;
+    OrderedExecutor(Executor blockingExecutor) {
+        this.blockingExecutor = blockingExecutor;
     }
 
     /** On the event loop. */
@@ -33,7 +33,7 @@ final class OrderedExecutor {
         }
         if (mayBlock) {
             try {
-                aside.execute(this::drain);
+                blockingExecutor.execute(this::drain);
                 return;
             } catch (RejectedExecutionException e) {
                 LOG.debug("closing, a blocking task is dropped");
@@ -47,7 +47,7 @@ final class OrderedExecutor {
             Runnable task = waiting.remove();
             try {
                 task.run();
-            } catch (Throwable e) { // Those behind it would wait for ever.
+            } catch (Throwable e) { // Otherwise the tasks queued after this one would wait forever.
                 LOG.error("a task failed; later tasks still run", e);
             }
         } while (count.decrementAndGet() > 0);

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks one other node, over one connection that is opened when there is something to ask. A connection over which nothing
- * comes while an answer is awaited is given up: after a node was paused or cut off, TCP would wait for ever longer.
+ * The outbound connection to one other node, opened on demand, over which this node sends its requests. The connection
+ * is dropped if it stays silent while a response is outstanding, because after a pause or partition TCP would retry at
+ * ever longer intervals.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -47,38 +48,41 @@ final class PeerLink {
     private static final long CROSSING_BYTES_MAX = 4 << 20;
     private static final int ADDRESSES_MAX = 4;
 
-    /** What becomes of a request; on the link's event loop, one of the two, once. */
+    /** The callback for a request. Exactly one of its methods is called, once, on the link's event loop. */
     interface Answer {
         void arrived(byte[] payload) throws IOException;
 
-        /** It may have been handled all the same, where the connection broke. */
+        /** If the connection broke, the other node may still have handled the request. */
         void failed(String reason);
     }
 
     private record Parked(ByteBuf frame, Answer answer) {}
 
-    private record Question(GroupId group, LongConsumer term) {}
+    private record PendingRequest(GroupId group, LongConsumer term) {}
 
     private final RaftPeerId peer;
     private final EventLoop loop;
     private final Bootstrap bootstrap;
-    private final Executor aside;
+    private final Executor blockingExecutor;
     private final TransportConfig config;
     private final Set<FollowerAppender> appenders = new CopyOnWriteArraySet<>();
     private volatile @Nullable FrameWriter frameWriter;
 
-    /** Frames, and their bytes, on their way to the event loop: none overtakes them. */
+    /** The number and size of the frames being handed to the event loop. Later frames must not overtake them. */
     private final AtomicInteger crossing = new AtomicInteger();
 
     private final AtomicLong crossingBytes = new AtomicLong();
 
-    // The rest belongs to the event loop.
-    /** The one that is tried first; members' configurations may differ in what they know. */
+    // The remaining fields are owned by the event loop.
+    /**
+     * The node's known addresses, in the order in which they are tried. Different groups' configurations may have
+     * different addresses.
+     */
     private final Deque<String> addresses = new ArrayDeque<>();
 
     private final LongObjectMap<Answer> awaited = new LongObjectHashMap<>();
     private final List<Parked> parked = new ArrayList<>();
-    private final List<Question> questions = new ArrayList<>();
+    private final List<PendingRequest> questions = new ArrayList<>();
     private final CoalescedHeartbeats coalescedHeartbeats = new CoalescedHeartbeats(this);
     private long lastNumber;
     private long waitingSinceNanos;
@@ -93,7 +97,7 @@ final class PeerLink {
         addresses.add(address);
         this.loop = loop;
         this.bootstrap = bootstrap;
-        this.aside = config.aside();
+        this.blockingExecutor = config.blockingExecutor();
         this.config = config;
     }
 
@@ -105,7 +109,7 @@ final class PeerLink {
         return frameWriter != null;
     }
 
-    /** Whether the connection takes more before what was written has left. */
+    /** Whether the connection accepts more data before the pending data has been sent. */
     boolean isWritable() {
         FrameWriter current = frameWriter;
         return current != null
@@ -113,7 +117,10 @@ final class PeerLink {
                 && current.channel().isWritable();
     }
 
-    /** Where the node may be reached, too. Old configurations say so as well: what works is kept. Any thread. */
+    /**
+     * Adds an address at which the node may be reachable. Old configurations supply addresses too, so a working address
+     * is kept. Any thread.
+     */
     void address(String another) {
         later(() -> {
             if (!addresses.contains(another)) {
@@ -131,12 +138,12 @@ final class PeerLink {
     }
 
     /**
-     * Asks which term the node's member of a group is in; questions of one burst share a frame. Any thread.
+     * Asks for the term of the node's member of a group. Requests of one burst share a frame. Any thread.
      *
-     * @param term called on the event loop; -1 where nothing trustworthy was answered
+     * @param term called on the event loop; receives -1 if there is no trustworthy answer
      */
     void askTerm(GroupId group, LongConsumer term) {
-        Question question = new Question(group, term);
+        PendingRequest question = new PendingRequest(group, term);
         try {
             loop.execute(() -> {
                 questions.add(question);
@@ -149,7 +156,10 @@ final class PeerLink {
         }
     }
 
-    /** Exchanges {@link HandshakeListener#progress} and reads the other node's clock; each new connection does so, too. Any thread. */
+    /**
+     * Exchanges {@link HandshakeListener#progress} and reads the other node's clock. Also runs on each new connection.
+     * Any thread.
+     */
     void tellProgress() {
         if (!isOpen()) {
             connectIfDue();
@@ -175,7 +185,7 @@ final class PeerLink {
                 });
     }
 
-    /** The term that the node has proved to lead the group in; -1 if it hasn't. Any thread. */
+    /** The term for which the node has confirmed its leadership of the group; -1 if it hasn't. Any thread. */
     CompletableFuture<Long> askForProof(GroupId group) {
         CompletableFuture<Long> term = new CompletableFuture<>();
         TermQuestion question = TermQuestion.newBuilder()
@@ -199,7 +209,7 @@ final class PeerLink {
     }
 
     private void sendQuestions() {
-        List<Question> asked = List.copyOf(questions);
+        List<PendingRequest> asked = List.copyOf(questions);
         questions.clear();
         if (frameWriter == null && !isConnectDue()) {
             asked.forEach(one -> one.term().accept(-1));
@@ -207,7 +217,7 @@ final class PeerLink {
         }
         TermQuestion.Builder question = TermQuestion.newBuilder().setPeer(peer.toString());
         asked.forEach(one -> question.addGroups(Frames.bytes(one.group())));
-        send(Frames.encode(FrameKind.TERMS, question.build().toByteArray()), new Answer() {
+        send(Frames.encode(FrameKind.TERM_QUERY, question.build().toByteArray()), new Answer() {
             @Override
             public void arrived(byte[] payload) throws IOException {
                 TermAnswer answer = TermAnswer.parseFrom(payload);
@@ -272,7 +282,10 @@ final class PeerLink {
         tickSoon();
     }
 
-    /** Any thread: it is told when the connection opens or takes more, and at least every {@value TICK_MILLIS} ms. */
+    /**
+     * Registers an appender, which is notified when the connection opens or becomes writable, and at least every
+     * {@value TICK_MILLIS} ms. Any thread.
+     */
     void attach(FollowerAppender appender) {
         appenders.add(appender);
         later(this::tickSoon);
@@ -298,7 +311,7 @@ final class PeerLink {
                 && now - waitingSinceNanos > PING_AFTER_NANOS
                 && now - pingedAtNanos > PING_AFTER_NANOS) {
             pingedAtNanos = now;
-            tellProgress(); // Answered without the disk: a slow vote doesn't cost the connection.
+            tellProgress(); // A ping that needs no disk I/O, so a slow vote doesn't drop the connection.
         }
         if (frameWriter != null) {
             coalescedHeartbeats.beat(appenders, now);
@@ -309,7 +322,7 @@ final class PeerLink {
         tickSoon();
     }
 
-    /** Opens the connection, unless that has failed a moment ago. Any thread. */
+    /** Opens the connection, unless an attempt has just failed. Any thread. */
     void connectIfDue() {
         later(() -> {
             if (isConnectDue()) {
@@ -329,9 +342,9 @@ final class PeerLink {
         connecting = true;
         String target = addresses.getFirst();
         try {
-            aside.execute(() -> {
+            blockingExecutor.execute(() -> {
                 try {
-                    InetSocketAddress resolved = Transport.socketAddress(target); // Looking up a name may block.
+                    InetSocketAddress resolved = Transport.socketAddress(target); // The name lookup may block.
                     later(() -> connect(resolved));
                 } catch (RuntimeException e) {
                     later(() -> notConnected(target + ": " + e));
@@ -343,7 +356,7 @@ final class PeerLink {
         }
     }
 
-    /** On the event loop. Any thread. */
+    /** Runs the task on the event loop. Callable from any thread. */
     void later(Runnable task) {
         try {
             loop.execute(task);
@@ -352,7 +365,7 @@ final class PeerLink {
         }
     }
 
-    /** As {@link #later}, after a while. */
+    /** Like {@link #later}, after a delay. */
     void after(long millis, Runnable task) {
         try {
             loop.schedule(task, millis, TimeUnit.MILLISECONDS);
@@ -379,7 +392,7 @@ final class PeerLink {
                 });
     }
 
-    /** The node at the other end belongs to the cluster. */
+    /** Called once the handshake has authenticated the other node. */
     private void connected(FrameWriter opened) {
         if (closed) {
             opened.channel().close();
@@ -424,7 +437,7 @@ final class PeerLink {
         lost.forEach(answer -> answer.failed(reason));
     }
 
-    /** Nothing is asked any more. */
+    /** Closes the link permanently and fails all pending requests. */
     void close() {
         later(() -> {
             closed = true;
@@ -433,7 +446,7 @@ final class PeerLink {
         });
     }
 
-    /** Reads what the other node answers. */
+    /** Reads the other node's responses. */
     private final class Inlet extends FrameReader {
         private final FrameWriter opened;
         private final Handshake.Dialling handshake;
@@ -468,11 +481,11 @@ final class PeerLink {
         }
 
         @Override
-        void greeted() {
+        void handshakeDone() {
             connected(opened);
         }
 
-        /** A node of another cluster won't be of this one in a moment. */
+        /** Delays the reconnect after a failed handshake: a node of another cluster would fail it again. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             super.exceptionCaught(context, cause);

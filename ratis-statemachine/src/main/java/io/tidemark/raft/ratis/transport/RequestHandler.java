@@ -39,23 +39,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what another node asks over one connection: only what is meant for this very peer and a group that is open. Ratis
- * (3.3.0) would answer whatever reaches its address, so that a node which lost its disk would vote, and acknowledge entries,
- * for the peer that it was; and it would take a leader's word to install a snapshot before the division has a log, fail, and
- * answer ever after that the installation is in progress.
+ * Handles another node's requests on one inbound connection. Only requests that are addressed to this exact peer id and
+ * to an open group are served, which avoids two problems of Ratis 3.3.0. First, Ratis answers every request that
+ * reaches its address, so a node that lost its disk would vote and acknowledge entries under its former identity.
+ * Second, Ratis accepts a snapshot install request before the division has a log, fails, and from then on always
+ * answers that the install is in progress.
  */
 final class RequestHandler extends FrameReader {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
-    /** Ratis takes that much and more of a group without waiting for its disk. */
+    /** Ratis accepts at least this much per group without blocking on the disk. */
     private static final long UNANSWERED_BYTES_MAX = 8 << 20;
 
     private static final int UNANSWERED_ENTRIES_MAX = 512;
 
-    /** Of a connection's appends that haven't begun: a leader sends again and again what a hanging disk doesn't take. */
+    /**
+     * The limit on a connection's queued appends. A leader keeps resending the entries that a stalled disk doesn't
+     * accept.
+     */
     private static final long WAITING_BYTES_MAX = 32 << 20;
 
-    /** How long a connection may take to prove that it is a node's. */
+    /** The time within which a connection must complete the handshake. */
     private static final int HANDSHAKE_SECONDS = 5;
 
     /** A group's entries that aren't in the log yet. */
@@ -65,8 +69,8 @@ final class RequestHandler extends FrameReader {
         int entries;
         int requests;
 
-        Appends(Executor aside) {
-            orderedExecutor = new OrderedExecutor(aside);
+        Appends(Executor blockingExecutor) {
+            orderedExecutor = new OrderedExecutor(blockingExecutor);
         }
 
         boolean mayBlock() {
@@ -81,7 +85,7 @@ final class RequestHandler extends FrameReader {
     private final Map<UUID, Appends> appending = new HashMap<>();
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** The node at the other end, once it has spoken as a leader. */
+    /** The peer id of the other node, once it has sent a request as a leader. */
     private ByteString sender = ByteString.EMPTY;
 
     RequestHandler(Channel channel, LocalMembers localMembers, TransportConfig config) {
@@ -124,18 +128,19 @@ final class RequestHandler extends FrameReader {
                 append(number, kind, Frames.parse(AppendEntriesRequestProto.parser(), payload), payload.length);
             case VOTE, UNANIMOUS_VOTE -> {
                 RequestVoteRequestProto vote = Frames.parse(RequestVoteRequestProto.parser(), payload);
-                aside(number, vote.getServerRequest(), division -> localMembers.vote(kind, vote));
+                blockingExecutor(number, vote.getServerRequest(), division -> localMembers.vote(kind, vote));
             }
             case INSTALL -> {
                 InstallSnapshotRequestProto install = Frames.parse(InstallSnapshotRequestProto.parser(), payload);
-                aside(number, install.getServerRequest(), division -> {
+                blockingExecutor(number, install.getServerRequest(), division -> {
                     heard(install.getLeaderTerm(), division);
                     return division.installSnapshot(install);
                 });
             }
-            case STAND -> {
-                StartLeaderElectionRequestProto stand = Frames.parse(StartLeaderElectionRequestProto.parser(), payload);
-                aside(number, stand.getServerRequest(), division -> localMembers.stand(stand));
+            case START_ELECTION -> {
+                StartLeaderElectionRequestProto campaign =
+                        Frames.parse(StartLeaderElectionRequestProto.parser(), payload);
+                blockingExecutor(number, campaign.getServerRequest(), division -> localMembers.campaign(campaign));
             }
             case PROGRESS -> {
                 handshakeListener.heard(Introduction.parseFrom(payload));
@@ -145,13 +150,13 @@ final class RequestHandler extends FrameReader {
                 write(number, Frames.encode(FrameKind.ANSWER, own.toByteArray()));
             }
             case PROVE -> prove(number, TermQuestion.parseFrom(payload));
-            case TERMS -> terms(number, TermQuestion.parseFrom(payload));
-            case PULSE -> coalescedHeartbeat(number, Pulse.parseFrom(payload));
+            case TERM_QUERY -> terms(number, TermQuestion.parseFrom(payload));
+            case COALESCED_HEARTBEAT -> coalescedHeartbeat(number, Pulse.parseFrom(payload));
             default -> throw new IOException("a frame of kind " + kind + " isn't a request");
         }
     }
 
-    /** The member that a request is for; null where there is none, and the request is refused. */
+    /** The division that a request is addressed to. If there is none, refuses the request and returns null. */
     private @Nullable PatchedDivision addressee(long number, ByteString peer, Supplier<GroupId> group) {
         if (!peer.equals(localMembers.selfBytes())) {
             refuse(number, notAddressed());
@@ -180,7 +185,7 @@ final class RequestHandler extends FrameReader {
         heard(request.getLeaderTerm(), division);
         Member member = Member.of(division);
         member.heardCommit(request.getLeaderCommit());
-        // A heartbeat's own field stops at what this member holds.
+        // A heartbeat's own commit index is capped at the entries that this member has.
         request.getCommitInfosList().forEach(known -> member.heardCommit(known.getCommitIndex()));
         if (request.getEntriesCount() == 0 && member.eventLoops().pass(() -> heartbeat(number, request, division))) {
             return;
@@ -190,11 +195,14 @@ final class RequestHandler extends FrameReader {
 
     private static void heard(long leaderTerm, Division division) {
         if (leaderTerm >= division.getInfo().getCurrentTerm()) {
-            Member.of(division).heardLeader();
+            Member.of(division).onLeaderContact();
         }
     }
 
-    /** A heartbeat may overtake entries that wait for the disk. False if the member has to write down a term first. */
+    /**
+     * Handles a heartbeat immediately; it may overtake entries that are waiting for the disk. Returns false if the
+     * member must first persist a term.
+     */
     private boolean heartbeat(long number, AppendEntriesRequestProto request, PatchedDivision division) {
         if (!isKnownLeader(request, division)) {
             return false;
@@ -203,11 +211,11 @@ final class RequestHandler extends FrameReader {
         return true;
     }
 
-    /** Runs an append after those that came before it, and answers it once it has ended. */
+    /** Runs an append after all earlier ones, and responds when it completes. */
     private void inOrder(
             long number, FrameKind kind, AppendEntriesRequestProto request, int bytes, PatchedDivision division) {
         UUID group = division.getMemberId().getGroupId().getUuid();
-        Appends appends = appending.computeIfAbsent(group, id -> new Appends(localMembers.aside()));
+        Appends appends = appending.computeIfAbsent(group, id -> new Appends(localMembers.blockingExecutor()));
         if (appends.requests > 0 && waitingBytes.get() > WAITING_BYTES_MAX) {
             refuse(number, "too much waits for the disk");
             return;
@@ -253,7 +261,7 @@ final class RequestHandler extends FrameReader {
             } catch (IOException e) {
                 if (e.getCause() instanceof IllegalStateException broken
                         && division.getInfo().isAlive()) {
-                    // The log would refuse each further append as well, until it is opened again.
+                    // The log would reject every further append too, until it is reopened.
                     division.getStateMachine().event().notifyLogFailed(broken, null);
                 }
                 throw e;
@@ -261,7 +269,10 @@ final class RequestHandler extends FrameReader {
         });
     }
 
-    /** A member whose log has failed still answers for the entries that it has in memory: those aren't acknowledged. */
+    /**
+     * A member whose log has failed still reports success for entries that it has in memory; those must not be
+     * acknowledged.
+     */
     private void answerAppend(
             long number,
             FrameKind kind,
@@ -279,7 +290,7 @@ final class RequestHandler extends FrameReader {
         }
     }
 
-    /** Why the member can't vouch for its entries up to there; null where it can. */
+    /** The reason why the member can't acknowledge its entries up to the index; null if it can. */
     private @Nullable String unwritten(Division division, long index) {
         if (!localMembers
                 .isOpen()
@@ -291,7 +302,10 @@ final class RequestHandler extends FrameReader {
                 : null;
     }
 
-    /** If not, the member may have to end an election or a leadership first, and to write down the term. */
+    /**
+     * Whether the request is from the member's known leader and term. If not, the member may first have to abandon an
+     * election or step down, and persist the term.
+     */
     private static boolean isKnownLeader(AppendEntriesRequestProto request, Division division) {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
@@ -302,7 +316,10 @@ final class RequestHandler extends FrameReader {
                 && leader.toByteString().equals(request.getServerRequest().getRequestorId());
     }
 
-    /** A vote raises the term before it is given: who is still in a leader's term has elected no later one. */
+    /**
+     * Reports this node's terms. A member raises its term before it votes, so one that is still in a leader's term
+     * hasn't elected a later leader.
+     */
     private void terms(long number, TermQuestion question) throws IOException {
         if (!question.getPeer().equals(localMembers.self().toString())) {
             refuse(number, notAddressed());
@@ -345,7 +362,7 @@ final class RequestHandler extends FrameReader {
         write(number, Frames.encode(FrameKind.ANSWER, answer.build().toByteArray()));
     }
 
-    private void aside(
+    private void blockingExecutor(
             long number,
             RaftRpcRequestProto envelope,
             CheckedFunction<PatchedDivision, MessageLite, IOException> service) {
@@ -357,7 +374,7 @@ final class RequestHandler extends FrameReader {
                 () -> LocalMembers.serve(division, () -> CompletableFuture.completedFuture(service.apply(division)))
                         .whenComplete((reply, thrown) -> later(() -> answer(number, reply, thrown)));
         try {
-            localMembers.aside().execute(() -> LocalMembers.apartFromEventLoops(division, task));
+            localMembers.blockingExecutor().execute(() -> LocalMembers.apartFromEventLoops(division, task));
         } catch (RejectedExecutionException e) {
             refuse(number, "the node is closing");
         }

@@ -1,17 +1,18 @@
 package io.tidemark.raft.ratis.transport;
 
 /**
- * When a follower gets its entries. One that answered after a majority had the entry wasn't needed for it, so the next small ones
- * wait a moment for each other: they share a request and a sync. Where the quicker follower stalls, this one answers first, and
- * waits no more. Owned by the feed's lane.
+ * Batches entries for a follower that the quorum doesn't need. A follower is spare if it acknowledged an entry after a
+ * majority already had it. Small entries for a spare follower are delayed briefly, so that they share a request and an
+ * fsync. If the faster follower stalls, this one answers first and is no longer delayed. Owned by the appender's
+ * ordered executor.
  */
 final class SpareFollowerBatching {
-    /** Also the longest delay of an entry whose quicker follower has stalled. */
+    /** Also the longest delay that an entry suffers when the faster follower stalls. */
     static final long WAIT_MILLIS = 10;
 
-    /** Fewer than a follower may lack and still be current. */
+    /** Below the lag at which a follower no longer counts as current. */
     private static final int MAX_ENTRIES = 10;
-    /** An entry of this size costs more than its request. */
+    /** An entry of this size costs more than the request that carries it. */
     private static final int MAX_ENTRY_BYTES = 8 << 10;
 
     private final Runnable startTimer;
@@ -19,17 +20,17 @@ final class SpareFollowerBatching {
     private boolean isTimed;
     private boolean isDue;
 
-    /** @param startTimer has {@link #timeIsUp} called after {@link #WAIT_MILLIS} */
+    /** @param startTimer schedules a call of {@link #timeIsUp} after {@link #WAIT_MILLIS} */
     SpareFollowerBatching(Runnable startTimer) {
         this.startTimer = startTimer;
     }
 
-    /** The follower has written entries; {@code wasSpare}: a majority had them before. */
+    /** Records that the follower has written entries; {@code wasSpare} is true if a majority had them first. */
     void answered(boolean wasSpare) {
         isSpare = wasSpare;
     }
 
-    /** Whether so many entries wait for more; the newest has that size. */
+    /** Whether to delay the pending entries, given their number and the size of the newest. */
     boolean holdsBack(long entries, int bytes) {
         if (!isSpare || isDue || entries >= MAX_ENTRIES || bytes >= MAX_ENTRY_BYTES) {
             isDue = false;

@@ -3,24 +3,27 @@ package io.tidemark.raft.ratis.transport;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ratis.proto.ClockReading;
 
-/** What the transport measures of time, and the timeouts that follow from it. Called on event loops. */
+/** Receives the transport's time measurements and supplies the timeouts derived from them. Called on event loops. */
 public interface Timing {
-    /** Of a node that measures nothing. */
+    /** For a node that measures nothing. */
     Timing NONE = new Timing() {};
 
-    /** How long an election takes at present; each timeout grows by it. */
+    /** The current estimate of an election's duration; each timeout is extended by this amount. */
     default long electionMillis() {
         return 0;
     }
 
-    /** A voter has answered after so long, when the candidate had stopped waiting. */
+    /** Reports the latency of a vote that arrived after the candidate had stopped waiting. */
     default void lateVote(GroupId group, long nanos) {}
 
-    /** For another node that asks. */
+    /** This node's clock reading, for another node's request. */
     default ClockReading readClock() {
         return ClockReading.getDefaultInstance();
     }
 
-    /** Another node has read its clock between then ({@link System#nanoTime}) and now. Earlier builds leave it empty. */
+    /**
+     * Reports a reading that another node took between {@code askedAtNanos} ({@link System#nanoTime}) and now. Earlier
+     * builds send an empty reading.
+     */
     default void heardClock(String peer, ClockReading reading, long askedAtNanos) {}
 }

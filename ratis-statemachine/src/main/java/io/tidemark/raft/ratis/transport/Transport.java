@@ -51,7 +51,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
-/** A node's connections with the others, in both directions. */
+/** The Raft RPC transport for Ratis, on Netty: a node's inbound and outbound connections to the other nodes. */
 public final class Transport implements RaftServerRpc {
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
     private static final long REQUEST_TIMEOUT_MILLIS = 3000;
@@ -98,7 +98,7 @@ public final class Transport implements RaftServerRpc {
                 ByteString.copyFromUtf8(config.self().toString()),
                 server,
                 config.isOpen(),
-                config.aside(),
+                config.blockingExecutor(),
                 config.votes());
         var binding = new ServerBootstrap()
                 .group(loops)
@@ -133,7 +133,7 @@ public final class Transport implements RaftServerRpc {
                 : (InetSocketAddress) bound.localAddress();
     }
 
-    /** The address of {@code host:port}; unresolved where the name isn't known. */
+    /** Resolves {@code host:port}; the result is unresolved if the name is unknown. */
     static InetSocketAddress socketAddress(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
@@ -156,8 +156,9 @@ public final class Transport implements RaftServerRpc {
     }
 
     /**
-     * The node is seen at this address, whatever its groups' configurations say. It is greeted at once: two followers ask each
-     * other nothing, and yet each has to recognise an older copy of the other. Any thread.
+     * Records the node's current address, regardless of its groups' configurations, and connects immediately. Two
+     * followers never send each other requests, yet each needs a handshake to detect a stale copy of the other. Any
+     * thread.
      */
     public void reach(PeerId peer, String address) {
         link(RaftPeer.newBuilder()
@@ -177,7 +178,7 @@ public final class Transport implements RaftServerRpc {
         return link == null ? CompletableFuture.completedFuture(-1L) : link.askForProof(group);
     }
 
-    /** Tells all nodes that are connected {@link HandshakeListener#progress}. Any thread. */
+    /** Sends {@link HandshakeListener#progress} to all connected nodes. Any thread. */
     public void tellProgress() {
         links.values().stream()
                 .filter(link -> !link.peer().equals(server.getId()))
@@ -185,13 +186,13 @@ public final class Transport implements RaftServerRpc {
     }
 
     FollowerAppender appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        return new FollowerAppender(division, leader, follower, link(follower.getPeer()), config.aside());
+        return new FollowerAppender(division, leader, follower, link(follower.getPeer()), config.blockingExecutor());
     }
 
     /**
-     * Asks which term another node's member of a group is in. Any thread.
+     * Asks for the term of another node's member of a group. Any thread.
      *
-     * @param term called later on an event loop, or at once; -1 where nothing trustworthy was answered
+     * @param term called later on an event loop, or immediately; receives -1 if there is no trustworthy answer
      */
     public void askTerm(PeerId peer, GroupId group, LongConsumer term) {
         PeerLink link = links.get(RaftPeerId.valueOf(peer.toString()));
@@ -205,32 +206,33 @@ public final class Transport implements RaftServerRpc {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         GroupId group = LocalMembers.group(request.getServerRequest());
-        config.votes().checkMayStand(group);
+        config.votes().checkMayCampaign(group);
         if (request.getPreVote()) {
-            // The candidate syncs its own vote next: event loops that still took it for a follower have to be through.
+            // The candidate syncs its own vote next, so first wait for event loops that still treat it as a follower.
             LocalMembers.apartFromEventLoops(server.getDivision(RaftGroupId.valueOf(group.value())), () -> {});
         } else {
-            config.votes().keep(group); // The candidate has voted for itself.
+            config.votes().syncTermAndVote(group); // The candidate has voted for itself.
         }
         FrameKind kind = config.votes().needsAllVoters(group) ? FrameKind.UNANIMOUS_VOTE : FrameKind.VOTE;
         RequestVoteReplyProto reply = call(kind, request.getServerRequest(), request, RequestVoteReplyProto.parser());
-        config.votes().checkMayStand(group); // The voter's greeting may have been the first news of it.
+        config.votes().checkMayCampaign(group); // The voter's handshake may have revealed that this node is stale.
         return reply;
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return call(FrameKind.STAND, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
+        return call(
+                FrameKind.START_ELECTION, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
     }
 
-    /** Appenders send them. */
+    /** Unused: {@code FollowerAppender} sends these requests. */
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) {
         throw new UnsupportedOperationException("appendEntries");
     }
 
-    /** Appenders send them. */
+    /** Unused: {@code FollowerAppender} sends these requests. */
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
         throw new UnsupportedOperationException("installSnapshot");
@@ -249,7 +251,7 @@ public final class Transport implements RaftServerRpc {
         link.send(kind, request, new PeerLink.Answer() {
             @Override
             public void arrived(byte[] payload) throws IOException {
-                if (!reply.complete(Frames.parse(parser, payload)) && kind != FrameKind.STAND) {
+                if (!reply.complete(Frames.parse(parser, payload)) && kind != FrameKind.START_ELECTION) {
                     config.timing().lateVote(LocalMembers.group(envelope), System.nanoTime() - askedAtNanos);
                 }
             }
@@ -273,7 +275,7 @@ public final class Transport implements RaftServerRpc {
         }
     }
 
-    /** A link mends itself. */
+    /** Nothing to do: a link reconnects automatically. */
     @Override
     public void handleException(RaftPeerId peer, Exception thrown, boolean reconnect) {}
 

@@ -13,14 +13,14 @@ import org.apache.ratis.conf.Parameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's transport needs to know.
+ * The configuration and collaborators of a node's transport.
  *
- * @param port 0: any free one
- * @param secret what whoever connects has to prove
- * @param tls null: in the clear
- * @param isOpen whether requests reach a group's member here
- * @param aside for what may block; never refuses before the transport is closed
- * @param votes asked before a vote leaves this node
+ * @param port 0 for any free port
+ * @param secret the secret that a connecting node must prove it knows
+ * @param tls null for plaintext
+ * @param isOpen whether a group's local member accepts requests
+ * @param blockingExecutor the executor for blocking work; must not reject tasks before the transport is closed
+ * @param votes consulted before a vote leaves this node
  */
 public record TransportConfig(
         PeerId self,
@@ -29,13 +29,13 @@ public record TransportConfig(
         ClusterSecret secret,
         @Nullable SSLContext tls,
         Predicate<GroupId> isOpen,
-        Executor aside,
+        Executor blockingExecutor,
         VoteStore votes,
         HandshakeListener handshakeListener,
         Timing timing) {
     private static final String KEY = "io.tidemark.raft.transport";
 
-    /** Puts TLS in front of a new connection's handlers, where it is wanted; both nodes show a certificate. */
+    /** If TLS is configured, adds it at the front of a new connection's pipeline. Both nodes present a certificate. */
     void encrypt(Channel channel, boolean isDialling) {
         if (tls != null) {
             SSLEngine engine = tls.createSSLEngine();
@@ -45,7 +45,7 @@ public record TransportConfig(
         }
     }
 
-    /** What Ratis hands to {@link TransportType}. */
+    /** Wraps this configuration in the parameters that Ratis passes to {@link TransportType}. */
     public Parameters asParameters() {
         Parameters parameters = new Parameters();
         parameters.put(KEY, this, TransportConfig.class);

@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Makes Ratis use our transport: it is named in Ratis' properties, and Ratis makes one by that name. */
+/** Plugs this transport into Ratis, which instantiates the class by the name given in its properties. */
 public final class TransportType implements RpcType {
     @Override
     public String name() {

@@ -5,30 +5,35 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What elections need of this node's disk. */
+/**
+ * Makes votes durable, and tells the transport whether the state of this node's disk lets a member take part in
+ * elections.
+ */
 public interface VoteStore {
-    /**
-     * Makes durable which term a group's member is in and whom it voted for: that must not be forgotten once others know it.
-     */
-    void keep(GroupId group) throws IOException;
+    /** Makes the member's term and vote durable. They must not be lost once other nodes know them. */
+    void syncTermAndVote(GroupId group) throws IOException;
 
-    /** Whether another member may have this node's ones lead instead of it. */
+    /** Whether this node's members may accept leadership from another member. */
     default boolean mayTakeOver() {
         return true;
     }
 
-    /** Throws where the group's member may lack what it has acknowledged. */
+    /** Throws if the group's member may lack entries that it has acknowledged. */
     default void checkMayVote(GroupId group) throws IOException {}
 
     /**
-     * Whether the group's member knows of at most two voters. Each of them holds all that was committed, so an older copy can't
-     * elect one that lacks anything. It is the candidate that says so: a copy doesn't know how its group has changed since.
+     * Whether the group's member knows of at most two voters. Each of them then has all committed entries, so a stale
+     * copy can't elect a leader that lacks any. The candidate makes this decision, because a stale copy doesn't know
+     * how its group has changed since.
      */
     default boolean needsAllVoters(GroupId group) {
         return false;
     }
 
-    /** Throws if the group's member lacks the state that its log would follow: it takes no entry and no part in elections. */
+    /**
+     * Throws if the group's member lacks the state that precedes its log. Such a member accepts no entries and takes no
+     * part in elections.
+     */
     default void checkHasStartingState(GroupId group) throws IOException {}
 
     /**
@@ -38,18 +43,21 @@ public interface VoteStore {
      */
     default void checkMayFollow(GroupId group, long term, Supplier<CompletableFuture<Long>> proof) throws IOException {}
 
-    /** Whether the group's member vouches that it has seen no later term than this one. */
+    /** Whether the group's member can guarantee that it has seen no later term than this one. */
     default boolean vouchesFor(GroupId group, long term) {
         return true;
     }
 
-    /** The term in which this node leads the group, once a majority has confirmed that; else -1. Never fails. */
+    /**
+     * The term in which this node leads the group, once a majority has confirmed it; otherwise -1. The future never
+     * fails.
+     */
     default CompletableFuture<Long> proveTerm(GroupId group) {
         return CompletableFuture.completedFuture(-1L);
     }
 
-    /** Throws where the group's member may not vote for itself. */
-    default void checkMayStand(GroupId group) throws IOException {
+    /** Throws if the group's member may not vote for itself. */
+    default void checkMayCampaign(GroupId group) throws IOException {
         checkHasStartingState(group);
         if (!needsAllVoters(group)) {
             checkMayVote(group);

@@ -1,6 +1,7 @@
 /**
- * How members of a group reach each other: one connection from each node to each other one, for all groups, and no thread
- * per group or follower. Idle groups' heartbeats travel together ({@link io.tidemark.raft.ratis.transport.CoalescedHeartbeats}).
+ * The network transport for Raft messages: one connection from each node to each other node, shared by all groups, with
+ * no thread per group or follower. The heartbeats of idle groups are combined ({@link
+ * io.tidemark.raft.ratis.transport.CoalescedHeartbeats}).
  */
 @NullMarked
 package io.tidemark.raft.ratis.transport;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Wakes the thread that applies a group's entries. Ratis' own signal (3.3.0) is lost if it comes just before the wait, which
- * delays an entry by the 100 ms after which that thread polls. This one is kept, so nothing has to poll.
+ * Wakes a group's apply thread. In Ratis 3.3.0 a signal that arrives just before the wait is lost, which delays an
+ * entry until that thread's next poll, 100 ms later. This replacement remembers signals, so polling isn't needed.
  */
 final class ApplySignal extends AwaitForSignal {
     private static final Field SIGNAL = PrivateFields.field(StateMachineUpdater.class, "awaitForSignal");
@@ -24,7 +24,7 @@ final class ApplySignal extends AwaitForSignal {
         former.signal();
     }
 
-    /** Waits a hundred times as long as it is asked to. */
+    /** Waits a hundred times the requested time. */
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
         boolean isSignalled = signals.tryAcquire(100 * time, unit);

@@ -15,9 +15,9 @@ import org.apache.ratis.server.impl.LeaderElection.ServerInterface;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between Ratis' election and its division. Ratis 3.3.0 locks the wrong object there: an election may raise the term
- * while the member votes, or make it the leader of a later term than it has won. And an election that fails leaves a
- * candidate without a timer.
+ * A proxy between Ratis' leader election and its division that fixes two defects of Ratis 3.3.0. First, the election
+ * locks the wrong object, so it may raise the term while the member is voting, or make the member the leader of a later
+ * term than it has won. Second, a failed election leaves the candidate without a timer.
  */
 final class Candidacy implements InvocationHandler {
     private static final Field ELECTION = field(RoleInfo.class, "leaderElection");
@@ -27,10 +27,10 @@ final class Candidacy implements InvocationHandler {
     private final ServerInterface ratis;
     private final AtomicReference<LeaderElection> current;
 
-    /** Null while it is being made. Guarded by the division's monitor. */
+    /** Null while the election is being constructed. Guarded by the division's monitor. */
     private @Nullable LeaderElection election;
 
-    @SuppressWarnings("unchecked") // As it is declared there.
+    @SuppressWarnings("unchecked") // Matches the field's declared type in Ratis.
     private Candidacy(RaftServerImpl division) {
         this.division = division;
         ratis = ServerInterface.get(division);
@@ -72,7 +72,7 @@ final class Candidacy implements InvocationHandler {
         try {
             return method.invoke(ratis, arguments);
         } catch (InvocationTargetException e) {
-            if (method.getName().equals("changeToLeader")) { // It may be half a leader: it has to be opened again.
+            if (method.getName().equals("changeToLeader")) { // A half-initialised leader must be reopened.
                 division.getStateMachine().event().notifyLogFailed(e.getCause(), null);
             }
             throw e.getCause();
@@ -83,7 +83,7 @@ final class Candidacy implements InvocationHandler {
         return current.get() == election && division.getInfo().isCandidate() && ratis.isAlive();
     }
 
-    /** A member that is still a candidate follows again, and so stands again after its timeout. */
+    /** A member that is still a candidate becomes a follower, so that it campaigns again after its timeout. */
     private void ended() {
         synchronized (division) {
             try {

@@ -34,8 +34,8 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A division of Ratis 3.3.0 with its defects mended; docs/ratis.md lists each with its test. The term, the vote, the role and
- * the log change only under the division's monitor.
+ * A Ratis 3.3.0 division with fixes for its defects; docs/ratis.md lists each defect with its test. The term, the vote,
+ * the role and the log change only under the division's monitor.
  */
 public final class PatchedDivision extends RaftServerImpl {
     private static final Field UPDATER_STATE = field(StateMachineUpdater.class, "state");
@@ -43,7 +43,10 @@ public final class PatchedDivision extends RaftServerImpl {
     private static final Field LIFE_CYCLE = field(RaftServerImpl.class, "lifeCycle");
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** The configuration that Ratis is shown while this thread decides on an unknown candidate with a newer log. */
+    /**
+     * The configuration that Ratis sees while this thread handles a vote request from an unknown candidate with a newer
+     * log.
+     */
     private static final ThreadLocal<@Nullable Shown> ONLY_CANDIDATE = new ThreadLocal<>();
 
     private record Shown(RaftServerImpl division, RaftConfigurationImpl configuration) {}
@@ -51,7 +54,7 @@ public final class PatchedDivision extends RaftServerImpl {
     private final LongSupplier electionMillis;
     private volatile @Nullable StateMachineUpdater updater;
 
-    /** Complete once all appends so far have reached the disk or failed. Guarded by the monitor. */
+    /** Completes once all appends so far have reached the disk or failed. Guarded by the monitor. */
     private CompletableFuture<?> written = DONE;
 
     PatchedDivision(RaftGroup group, StateMachine machine, RaftServerProxy server, LongSupplier electionMillis)
@@ -69,8 +72,8 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * Checks and appends in one step: Ratis releases the monitor between the two, and would then truncate the entries of a
-     * leader that was elected meanwhile. It also acknowledges repeated entries that are still only in memory.
+     * Checks and appends atomically. Ratis releases the monitor between the two steps, and could then truncate the
+     * entries of a leader elected in between. Ratis also acknowledges resent entries that are still only in memory.
      */
     @Override
     public synchronized CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
@@ -94,7 +97,10 @@ public final class PatchedDivision extends RaftServerImpl {
         return ordered;
     }
 
-    /** Takes entries that the log holds already as a heartbeat: Ratis would forget the configurations after them. */
+    /**
+     * Treats entries that the log already has as a heartbeat; Ratis would otherwise forget the configurations after
+     * them.
+     */
     private CompletableFuture<AppendEntriesReplyProto> repeat(AppendEntriesRequestProto request, TermIndex last)
             throws IOException {
         return super.appendEntriesAsync(request.toBuilder()
@@ -109,7 +115,7 @@ public final class PatchedDivision extends RaftServerImpl {
                                 .build());
     }
 
-    /** Comes before the truncation, which an exception prevents. */
+    /** Called before the truncation, so an exception here prevents it. */
     @Override
     void notifyTruncatedLogEntry(LogEntryProto entry) {
         if (entry.getIndex() <= getRaftLog().getLastCommittedIndex()) {
@@ -119,7 +125,7 @@ public final class PatchedDivision extends RaftServerImpl {
         super.notifyTruncatedLogEntry(entry);
     }
 
-    /** Nobody waits for the former role's thread: the caller holds the monitor, which that thread may need. */
+    /** Doesn't wait for the previous role's thread: the caller holds the monitor, which that thread may need. */
     @Override
     synchronized CompletableFuture<Void> changeToFollowerAndPersistMetadata(
             long term, boolean allowListener, Object reason) throws IOException {
@@ -127,7 +133,7 @@ public final class PatchedDivision extends RaftServerImpl {
         return DONE;
     }
 
-    /** Ratis takes the configuration from each notice, also from a late one and from one that it refuses. */
+    /** Ratis adopts the configuration from every install notification, even from a stale one or one that it rejects. */
     @Override
     public synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
             throws IOException {
@@ -147,8 +153,9 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * A member votes whatever its own configuration says: the candidate may have a later one, and be no majority without it.
-     * Ratis refuses if this member listens or is still being added, and if it doesn't know the candidate.
+     * A member votes regardless of its own configuration: the candidate may have a later configuration, and may need
+     * this vote for a majority. Ratis would refuse if this member is a listener or is still being added, or if it
+     * doesn't know the candidate.
      */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
@@ -184,9 +191,10 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * Whether this member's log needn't be compared. Ratis lets no member stand that is being removed, so with the longest log
-     * it would block all elections. If it leaves an even number of voters, the rest of any majority of those is a majority of the
-     * remaining ones, and holds each committed entry. The candidate has to count by that configuration, too.
+     * Whether the log comparison can be skipped for this member. Ratis doesn't let a member campaign while it is being
+     * removed, so such a member with the longest log would block all elections. If the old configuration has an even
+     * number of voters, any majority of them minus this member is a majority of the remaining voters, and has every
+     * committed entry. The candidate must be using that configuration too.
      */
     private boolean isLeavingAndRedundant(TermIndex candidateLast) {
         RaftConfigurationImpl known = getRaftConf();
@@ -217,21 +225,22 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // For Ratis, null is no leader.
+    @SuppressWarnings("NullAway") // Ratis uses null for no leader.
     synchronized void changeToCandidate(boolean isForced) {
         if (!getRaftConf().containsInConf(getId())) {
             getState().setLeader(null, "a timeout");
-            follow("it has no vote for itself"); // Ratis would close it, and it couldn't vote for others.
+            follow("it has no vote for itself"); // Ratis would close the member, which then couldn't vote for others.
             return;
         }
-        getRole().setLeaderElectionPause(true); // Ratis starts no election of its own.
+        getRole().setLeaderElectionPause(true); // Keeps Ratis from starting its own election.
         super.changeToCandidate(isForced);
         Candidacy.start(this, isForced);
     }
 
     /**
-     * While a listener becomes a voter, both configurations name it, in different roles. Ratis would give it two appenders and
-     * fail half way, as a leader that leads nobody. So it counts as a voter alone.
+     * While a listener is being promoted to voter, the old and new configurations list it in different roles. Ratis
+     * would create two appenders for it and fail halfway, leaving a leader that replicates to no follower. The member
+     * is therefore treated only as a voter.
      */
     @Override
     synchronized void changeToLeader() {
@@ -256,18 +265,21 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * A new leader completes a removal with its first entry, and keeps the appender of that member. Adding the member again
-     * would fail, and so would each change after it.
+     * A new leader completes a pending removal with its first entry, but keeps the removed member's appender. Adding
+     * the member again would fail, and so would every later membership change.
      */
     private void removeAppendersOfFormerMembers() {
         LeaderStateImpl leader = getRole().getLeaderStateNonNull();
         leader.getLogAppenders()
                 .filter(appender -> !getRaftConf()
                         .containsInConf(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
-                .forEach(leader::restart); // Ratis makes no new appender for a stranger.
+                .forEach(leader::restart); // Ratis creates no new appender for a non-member.
     }
 
-    /** Ratis' timeouts are fixed, and elect nobody if an election takes longer. The heartbeat interval stays fixed. */
+    /**
+     * Ratis' timeouts are fixed, so no leader is elected if an election takes longer. This scales them; the heartbeat
+     * interval stays fixed.
+     */
     @Override
     TimeDuration getRandomElectionTimeout() {
         TimeDuration fixed = super.getRandomElectionTimeout();
@@ -281,8 +293,9 @@ public final class PatchedDivision extends RaftServerImpl {
     }
 
     /**
-     * An updater that fails while another thread closes the division would spin, and that thread wait for it, for ever. Only the
-     * updater's own thread may stop it: if it is the one that closes, it would find itself stopped and join itself.
+     * If the updater fails while another thread is closing the division, the updater would spin and that thread would
+     * wait for it forever. Only the updater's own thread may mark it as stopped: otherwise, when the updater itself
+     * closes the division, it would find itself stopped and join itself.
      */
     @Override
     public void close() {
@@ -295,12 +308,15 @@ public final class PatchedDivision extends RaftServerImpl {
         }
     }
 
-    /** Resets the election timer as a heartbeat does. Does nothing unless the member follows. */
-    public void heardLeader() {
+    /** Resets the election timer as a heartbeat does. Does nothing unless the member is a follower. */
+    public void onLeaderContact() {
         updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE);
     }
 
-    /** Acts as if this leader had been silent for an election timeout, until it is heard. False unless the member follows it. */
+    /**
+     * Treats the leader as if it had been silent for an election timeout, until its next message. Returns false unless
+     * the member follows that leader.
+     */
     public synchronized boolean doubt(RaftPeerId leader) {
         FollowerState follower = getRole().getFollowerState().orElse(null);
         if (follower == null
@@ -315,8 +331,8 @@ public final class PatchedDivision extends RaftServerImpl {
         return true;
     }
 
-    /** Starts a pre-vote, unless the member has heard a leader or given a vote lately. */
-    public synchronized void standIfInDoubt() {
+    /** Starts a pre-vote, unless the member has recently heard from a leader or granted a vote. */
+    public synchronized void campaignIfInDoubt() {
         FollowerState follower = getRole().getFollowerState().orElse(null);
         if (follower != null
                 && isRunning()

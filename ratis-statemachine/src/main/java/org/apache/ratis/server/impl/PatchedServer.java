@@ -21,18 +21,18 @@ public final class PatchedServer {
     private final Map<RaftGroupId, CompletableFuture<RaftServerImpl>> divisions;
     private final LongSupplier electionMillis;
 
-    /** @param electionMillis how long an election takes by what this node has measured */
-    @SuppressWarnings("unchecked") // As it is declared there.
+    /** @param electionMillis this node's measured estimate of an election's duration */
+    @SuppressWarnings("unchecked") // Matches the field's declared type in Ratis.
     public PatchedServer(RaftServer started, LongSupplier electionMillis) {
         this.electionMillis = electionMillis;
         server = (RaftServerProxy) started;
         divisions = (Map<RaftGroupId, CompletableFuture<RaftServerImpl>>) value(
                 field(RaftServerProxy.ImplMap.class, "map"), value(field(RaftServerProxy.class, "impls"), server));
-        // After a pause it would depose even a group's only voter, or close the server.
+        // After a JVM pause the monitor would depose even a group's only voter, or close the server.
         ((JvmPauseMonitor) value(field(RaftServerProxy.class, "pauseMonitor"), server)).stop();
     }
 
-    /** Opens a division in the place of the one that the server would make by itself. */
+    /** Opens a patched division instead of the one that the server would create. */
     public void open(RaftGroup group, StateMachine machine) throws IOException {
         RaftGroupId id = group.getGroupId();
         CompletableFuture<RaftServerImpl> opened = new CompletableFuture<>();

@@ -22,7 +22,7 @@ class CorruptionReportingViewTest {
     private final View view = new CorruptionReportingView(new Damaged(), told::add);
 
     @Test
-    void theMemberIsToldWhateverWayFindsTheDamage() {
+    void everyKindOfReadReportsCorruptionToTheMember() {
         List<ThrowingCallable> ways = List.of(
                 () -> view.get(TABLE, Bytes.EMPTY),
                 () -> view.scan(TABLE, Bytes.EMPTY, null),

@@ -18,7 +18,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dgolden.rewrite=true} writes the file anew: only for what no log and no store holds yet. */
+/**
+ * Checks the entry encoding against a golden file. {@code -Dgolden.rewrite=true} rewrites that file; use it only for
+ * encodings that no log or store contains yet.
+ */
 final class EntryCodecGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/entry-codec.txt");
     private static final EntryHeader HEADER = EntryHeader.newBuilder()

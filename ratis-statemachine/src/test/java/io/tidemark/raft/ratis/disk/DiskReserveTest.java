@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskReserveTest {
     @Test
-    void theReserveGrowsAndIsGivenToAStoreThatLacksRoom(@TempDir Path directory) throws IOException {
+    void theReserveGrowsAndIsReleasedWhenTheStoreLacksSpace(@TempDir Path directory) throws IOException {
         AtomicLong free = new AtomicLong(Long.MAX_VALUE);
         DiskReserve reserve = new DiskReserve(directory, new Disk() {
             @Override
@@ -24,18 +24,18 @@ class DiskReserveTest {
             }
         });
         Path file = directory.resolve("reserve");
-        reserve.look(false);
+        reserve.check(false);
         long first = Files.size(file);
         free.set(3 * first);
-        reserve.look(false);
+        reserve.check(false);
         assertThat(Files.size(file)).as("where growing would fill the disk").isEqualTo(first);
         free.set(Long.MAX_VALUE);
-        reserve.look(false);
+        reserve.check(false);
         free.set(first);
-        reserve.look(false);
+        reserve.check(false);
         assertThat(Files.size(file)).isGreaterThan(first);
 
-        reserve.look(true);
+        reserve.check(true);
 
         assertThat(file).doesNotExist();
         assertThat(reserve.isFull()).isTrue();

@@ -17,7 +17,7 @@ class DiskStallDetectorTest {
     private final DiskStallDetector watch = new DiskStallDetector();
 
     @Test
-    void foremostFollowerLeadsWhereTheLeadersDiskHangsForASecond() {
+    void mostAdvancedFollowerTakesOverIfTheLeadersDiskStallsForASecond() {
         assertThat(watch.successor(5, List.of(NEARLY, AHEAD), 0)).isNull();
         assertThat(watch.successor(5, List.of(NEARLY, AHEAD), SECOND - 1)).isNull();
         assertThat(watch.successor(5, List.of(NEARLY, AHEAD), SECOND)).isEqualTo(AHEAD);
@@ -27,7 +27,7 @@ class DiskStallDetectorTest {
     }
 
     @Test
-    void diskThatWritesIsOnlySlow() {
+    void slowDiskThatMakesProgressIsNotStalled() {
         for (int i = 0; i < 7; i++) {
             assertThat(watch.successor(i, List.of(NEARLY, AHEAD), i * SECOND)).isNull();
         }

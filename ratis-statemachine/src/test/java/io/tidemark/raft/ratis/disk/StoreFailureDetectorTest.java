@@ -26,7 +26,7 @@ class StoreFailureDetectorTest {
     private boolean isDiskSound = true;
 
     @Test
-    void aStoreThatFailsOnASoundDiskIsLostUntilItIsOpenedAgain() throws IOException {
+    void aStoreThatFailsOnAHealthyDiskIsLostUntilItIsReopened() throws IOException {
         Path files = directory.resolve("store");
         Store store = open(files);
         StoreFailureDetector watch =

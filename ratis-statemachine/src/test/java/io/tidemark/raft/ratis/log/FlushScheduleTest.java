@@ -22,7 +22,7 @@ final class FlushScheduleTest {
     }
 
     @Test
-    void muchIsFlushedWhileMoreComes() {
+    void aLargeBacklogIsFlushedWhileWritesContinue() {
         assertThat(times.isDue(100, 0, 65 * MB, SECOND)).isTrue();
     }
 
@@ -32,7 +32,7 @@ final class FlushScheduleTest {
     }
 
     @Test
-    void littleWaitsForAMinuteAndNothingForEver() {
+    void fewEntriesAreFlushedAfterAMinuteAndAnIdleStoreNever() {
         assertThat(times.isDue(1, 0, 100, 59 * SECOND)).isFalse();
         assertThat(times.isDue(1, 0, 100, 61 * SECOND)).isTrue();
         assertThat(times.isDue(0, 0, 100, 62 * SECOND)).isFalse();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Logs are crafted: entry n of term 2 carries n - 2 as the commit index that its leader knew. */
+/** Uses crafted logs: entry n of term 2 carries n - 2 as its leader's commit index. */
 @Isolated("one test measures the direct memory of the whole process")
 class LogVerifierTest {
     private static final long NUMBER = 77;
@@ -51,7 +51,7 @@ class LogVerifierTest {
         synced.put(path, state(path));
     }
 
-    /** The file's identity, since another one may take its name, and what is in it. */
+    /** The file's content and its identity, because another file may replace it under the same name. */
     private static List<Object> state(Path path) throws IOException {
         Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         return List.of(key, Files.isDirectory(path) ? "" : Bytes.wrap(Files.readAllBytes(path)));
@@ -150,7 +150,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void soundLogStaysAsItIs() throws IOException {
+    void intactLogIsUnchanged() throws IOException {
         closed(0, 9);
         Path open = open(10, 14);
         byte[] before = Files.readAllBytes(open);
@@ -161,9 +161,9 @@ class LogVerifierTest {
         assertThat(Files.readAllBytes(open)).isEqualTo(before);
     }
 
-    /** A process may have died between a write and its sync: what can be read isn't on the disk yet. */
+    /** A process may have died between a write and its fsync, so readable data may not be on disk yet. */
     @Test
-    void whatStaysIsSynced() throws IOException {
+    void remainingSegmentsAreSynced() throws IOException {
         Path closed = closed(0, 9);
         Path open = open(10, 14);
         append(open, 10, 14, "garbage".getBytes(StandardCharsets.UTF_8));
@@ -175,9 +175,9 @@ class LogVerifierTest {
         assertThat(synced.get(closed)).isEqualTo(state(closed));
     }
 
-    /** After a failed sync the kernel takes the pages for written: another sync does nothing. */
+    /** After a failed fsync the kernel treats the pages as written, so another fsync does nothing. */
     @Test
-    void whatAFailedSyncLeftBehindIsWrittenAgain() throws IOException {
+    void segmentsAreRewrittenAfterAFailedSync() throws IOException {
         Path applied = closed(0, 9);
         Path open = open(10, 14);
         List<Object> before = List.of(state(applied).get(0), state(open).get(0));
@@ -192,14 +192,14 @@ class LogVerifierTest {
     }
 
     @Test
-    void emptyLogIsSound() throws IOException {
+    void emptyLogIsValid() throws IOException {
         examine(-1);
 
         assertThat(indexes()).isEmpty();
     }
 
     @Test
-    void garbageBehindTheLastEntryIsCut() throws IOException {
+    void garbageAfterTheLastEntryIsTruncated() throws IOException {
         Path open = open(0, 5);
         append(open, 0, 5, "garbage".getBytes(StandardCharsets.UTF_8));
 
@@ -209,7 +209,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void lastEntryThatIsHalfWrittenIsCut() throws IOException {
+    void halfWrittenLastEntryIsTruncated() throws IOException {
         Path open = open(0, 5);
         append(open, 0, 5, Arrays.copyOf(entry(6), 20));
 
@@ -219,11 +219,11 @@ class LogVerifierTest {
     }
 
     @Test
-    void holeWithValidEntriesBehindIsATornTailWhereNothingVouchesForIt() throws IOException {
+    void holeBeforeValidEntriesIsATornTailIfNoEntryProvesItCommitted() throws IOException {
         Path open = open(0, 5);
         ByteArrayOutputStream torn = new ByteArrayOutputStream();
         torn.write(new byte[entry(6).length]);
-        // Of the same flush: their leader knew of commits up to 5.
+        // Part of the same flush: the leader's commit index was 5.
         torn.write(entry(7, NUMBER, 5, new byte[10]));
         torn.write(entry(8, NUMBER, 5, new byte[10]));
         append(open, 0, 5, torn.toByteArray());
@@ -234,7 +234,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void flippedBitInACommittedEntryKeepsTheMemberOut() throws IOException {
+    void flippedBitInACommittedEntryKeepsTheMemberFromStarting() throws IOException {
         Path closed = closed(0, 9);
         open(10, 14);
         damage(closed, 6);
@@ -271,7 +271,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void logThatHoldsOnlyWhatIsAppliedMayGo() throws IOException {
+    void logWithOnlyAppliedEntriesMayBeDeleted() throws IOException {
         Path open = open(0, 3);
         damage(open, 3);
 
@@ -281,7 +281,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void entryOfAnotherGroupVouchesForNothing() throws IOException {
+    void entryOfAnotherGroupProvesNoCommit() throws IOException {
         Path open = open(0, 5);
         ByteArrayOutputStream torn = new ByteArrayOutputStream();
         torn.write(new byte[40]);
@@ -294,7 +294,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void entryInsideAPayloadVouchesForNothingWithoutTheGroupsNumber() throws IOException {
+    void entryInsideAPayloadProvesNoCommitWithoutTheGroupsNumber() throws IOException {
         Path open = open(0, 5);
         byte[] torn = entry(6, NUMBER, 4, entry(9, 0, 8, new byte[3]));
         torn[torn.length - 1] ^= 1;
@@ -306,7 +306,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void missingSegmentOfCommittedEntriesKeepsTheMemberOut() throws IOException {
+    void missingSegmentOfCommittedEntriesKeepsTheMemberFromStarting() throws IOException {
         closed(0, 4);
         open(10, 14);
 
@@ -314,7 +314,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void cutInAClosedSegmentGivesItItsNewName() throws IOException {
+    void truncatingAClosedSegmentRenamesIt() throws IOException {
         Path closed = closed(0, 9);
         damage(closed, 9);
 
@@ -363,7 +363,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void logThatBeginsBehindTheStoreIsALoss() throws IOException {
+    void gapBetweenTheStoreAndTheLogIsDataLoss() throws IOException {
         open(10, 14);
 
         assertThatThrownBy(() -> examine(5)).isInstanceOf(DamagedGroupException.class);
@@ -380,7 +380,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void unreadableTermKeepsTheMemberOut() throws IOException {
+    void unreadableTermKeepsTheMemberFromStarting() throws IOException {
         Files.writeString(log.resolve(RaftMeta.NAME), "term=x\nvotedFor=\n");
 
         assertThatThrownBy(() -> examine(2)).isInstanceOf(DamagedGroupException.class);
@@ -413,7 +413,7 @@ class LogVerifierTest {
     }
 
     @Test
-    void aCopyThatFailsLeavesItsRoomToOthers() throws IOException {
+    void aFailedCopyFreesItsDiskSpace() throws IOException {
         open(0, 3);
         LogVerifier doctor = new LogVerifier(log, -1, NUMBER, path -> {
             throw new IOException("planned");

@@ -10,55 +10,55 @@ import org.junit.jupiter.api.Test;
 class InflightLimiterTest {
     private final List<String> calledAgain = new ArrayList<>();
     private long now;
-    private final InflightLimiter pace = new InflightLimiter(2, 100, () -> now);
+    private final InflightLimiter limiter = new InflightLimiter(2, 100, () -> now);
 
     @Test
-    void whoFindsNoRoomIsCalledWhenAnEntryEnds() {
+    void aWaiterIsCalledWhenAnEntryCompletes() {
         InflightLimiter.Turn first = take("a");
         take("b");
 
-        assertThat(pace.take(again("c"))).isNull();
-        assertThat(pace.take(again("d"))).isNull();
-        pace.end(first);
+        assertThat(limiter.take(again("c"))).isNull();
+        assertThat(limiter.take(again("d"))).isNull();
+        limiter.end(first);
 
         assertThat(calledAgain).containsExactly("c");
-        assertThat(pace.take(again("c"))).isNotNull();
+        assertThat(limiter.take(again("c"))).isNotNull();
     }
 
     @Test
-    void whoWaitsTwiceIsCalledOnce() {
+    void aWaiterThatRegistersTwiceIsCalledOnce() {
         InflightLimiter.Turn first = take("a");
         InflightLimiter.Turn second = take("b");
         Runnable again = again("c");
-        pace.take(again);
-        pace.take(again);
+        limiter.take(again);
+        limiter.take(again);
 
-        pace.end(first);
-        pace.end(second);
+        limiter.end(first);
+        limiter.end(second);
 
         assertThat(calledAgain).containsExactly("c");
     }
 
     @Test
-    void anEntryThatTakesLongHoldsUpNobody() {
+    void aSlowEntryDoesNotBlockOthers() {
         InflightLimiter.Turn stuck = take("a");
         take("b");
-        pace.take(again("c"));
-        pace.tick();
+        limiter.take(again("c"));
+        limiter.tick();
         assertThat(calledAgain).isEmpty();
 
         now = 101;
-        pace.tick();
+        limiter.tick();
 
         assertThat(calledAgain).containsExactly("c");
         take("c");
         take("d");
-        pace.end(stuck);
-        assertThat(pace.take(again("e"))).isNull();
+        limiter.end(stuck);
+        assertThat(limiter.take(again("e"))).isNull();
     }
 
     private InflightLimiter.Turn take(String name) {
-        return Objects.requireNonNull(pace.take(again(name)), name);
+        return Objects.requireNonNull(limiter.take(again(name)), name);
     }
 
     private Runnable again(String name) {

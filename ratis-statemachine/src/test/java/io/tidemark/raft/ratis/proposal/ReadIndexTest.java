@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Rounds of a group whose voters are asked by hand. */
+/** Tests read index rounds, with the test supplying the voters' answers. */
 class ReadIndexTest {
     private static final PeerId A = PeerId.parse("a~00000001");
     private static final PeerId B = PeerId.parse("b~00000001");
@@ -48,7 +48,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void theOthersAreAskedWhereOneKeepsQuietAndFirstFromThenOn() {
+    void theOthersAreAskedIfOneIsSilentAndArePreferredAfterwards() {
         CompletableFuture<View> read = read();
         assertThat(voters.asked).extracting(Asked::peer).containsExactly(B);
 
@@ -61,7 +61,7 @@ class ReadIndexTest {
         assertThat(voters.asked).extracting(Asked::peer).containsExactly(C);
     }
 
-    /** The round that keeps quiet is another one than the one that was out when the watch began. */
+    /** The unanswered round isn't the one that was in flight when the timer started. */
     @Test
     void everyRoundIsWatched() {
         read();
@@ -76,7 +76,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void theOnlyVoterAsksNobody() {
+    void theOnlyVoterSendsNoRequests() {
         voters.sets = List.of(inOrder(A));
 
         assertThat(read()).isDone();
@@ -84,7 +84,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void ofTwoBothMustAnswer() {
+    void bothOfTwoVotersMustConfirm() {
         voters.sets = List.of(inOrder(A, B));
         CompletableFuture<View> read = read();
         voters.answer(B, -1);
@@ -96,7 +96,7 @@ class ReadIndexTest {
         assertThat(read).isDone();
     }
 
-    /** C's disk is lost, and its empty member is in an older term: it says nothing of who was elected since. */
+    /** C has lost its disk and its empty member is in an older term, which says nothing about later elections. */
     @Test
     void lowerTermDoesNotCount() {
         CompletableFuture<View> read = read();
@@ -128,7 +128,7 @@ class ReadIndexTest {
 
     /** The leader itself needn't be one of the voters that remain. */
     @Test
-    void aLeaderThatVotesNoMoreDoesNotCountItself() {
+    void aLeaderThatIsNoLongerAVoterDoesNotCountItself() {
         voters.sets = List.of(inOrder(B, C));
         CompletableFuture<View> read = read();
         voters.answer(B, 5);
@@ -140,7 +140,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void readsThatComeWhileARoundIsOutShareTheNextOne() {
+    void readsThatArriveDuringARoundShareTheNextOne() {
         CompletableFuture<View> first = read();
         CompletableFuture<View> second = read();
         CompletableFuture<View> third = read();
@@ -156,9 +156,9 @@ class ReadIndexTest {
         assertThat(third).isDone();
     }
 
-    /** The leader was stopped after its round had been answered, and is no leader when it resumes. */
+    /** The leader was paused after its round was answered, and is no longer the leader when it resumes. */
     @Test
-    void leadershipIsLookedAtOnceMoreWhenTheAnswersAreIn() {
+    void leadershipIsCheckedAgainWhenTheAnswersArrive() {
         CompletableFuture<View> read = read();
         voters.leadership = new Leadership(Role.FOLLOWER, 6, B);
 
@@ -168,7 +168,7 @@ class ReadIndexTest {
         assertThat(read).isCompletedExceptionally();
     }
 
-    /** B led between A's two terms, and acknowledged what the view of the first one lacks. */
+    /** B led between A's two terms, and acknowledged writes that the view from A's first term lacks. */
     @Test
     void aViewOfAnEarlierTermIsNotServedInALaterOne() {
         CompletableFuture<View> read = read();
@@ -185,7 +185,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void whatWaitsIsRefusedOnceLeadershipIsLost() {
+    void waitingReadsAreRefusedOnceLeadershipIsLost() {
         CompletableFuture<View> out = read();
         CompletableFuture<View> waiting = read();
         voters.leadership = new Leadership(Role.DOWN, 6, null);
@@ -200,7 +200,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void viewOfAReadThatWasGivenUpIsClosed() {
+    void viewOfAnAbandonedReadIsClosed() {
         CompletableFuture<View> read = read();
         read.cancel(false);
 
@@ -210,7 +210,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void whatIsReadEarlyIsReadBeforeAnybodyIsAsked() {
+    void theEarlyCallbackRunsBeforeAnyVoterIsAsked() {
         List<Integer> askedBefore = new ArrayList<>();
 
         CompletableFuture<View> read = rounds.read(view -> askedBefore.add(voters.asked.size()));
@@ -242,7 +242,7 @@ class ReadIndexTest {
     private record Asked(PeerId peer, LongConsumer term) {}
 
     /** Three voters, in term 5. */
-    private static final class Voters implements ReadIndex.Electorate {
+    private static final class Voters implements ReadIndex.Quorum {
         final List<Asked> asked = new ArrayList<>();
         Leadership leadership = new Leadership(Role.LEADER, 5, A);
         List<Set<PeerId>> sets = List.of(inOrder(A, B, C));

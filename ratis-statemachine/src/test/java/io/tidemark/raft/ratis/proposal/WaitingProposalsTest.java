@@ -21,7 +21,7 @@ class WaitingProposalsTest {
     }
 
     @Test
-    void aFloodHoldsAnotherOwnerUpByOneCommandAndKeepsItsOrder() {
+    void aFloodDelaysAnotherOwnerByOneCommandAndKeepsItsOrder() {
         add(1, "a1", "a2", "a3", "a4");
         add(2, "b1");
 
@@ -33,7 +33,7 @@ class WaitingProposalsTest {
     }
 
     @Test
-    void aCommandLargerThanAnEntryGoesAlone() {
+    void aCommandLargerThanAnEntryIsTakenAlone() {
         add(1, "large", "x");
 
         assertThat(take(1)).containsExactly("large");

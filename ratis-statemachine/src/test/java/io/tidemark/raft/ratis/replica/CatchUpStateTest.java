@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 class CatchUpStateTest {
     private static final Leadership FOLLOWING = new Leadership(Leadership.Role.FOLLOWER, 2, PeerId.parse("a~00000001"));
 
-    private final CatchUpState backlog = new CatchUpState();
+    private final CatchUpState catchUp = new CatchUpState();
 
     private boolean isCleared(long index, long term, long leaderCommit) {
-        return backlog.isCleared(FOLLOWING, new AppliedPosition(index, term, 0, 1), leaderCommit);
+        return catchUp.hasCaughtUp(FOLLOWING, new AppliedPosition(index, term, 0, 1), leaderCommit);
     }
 
     @Test
-    void itTakesTheWordOfALeaderThatHasCommittedInItsTerm() {
+    void catchingUpRequiresALeaderThatHasCommittedInItsTerm() {
         assertThat(isCleared(5, 2, -1)).isFalse();
         assertThat(isCleared(5, 1, 5)).isFalse();
         assertThat(isCleared(5, 2, 6)).isFalse();
@@ -25,13 +25,13 @@ class CatchUpStateTest {
     }
 
     @Test
-    void loadNeitherKeepsAFollowerBehindNorSetsItBack() {
-        backlog.tick(100);
+    void loadNeitherPreventsNorUndoesCatchingUp() {
+        catchUp.tick(100);
 
         assertThat(isCleared(100, 2, 150)).isTrue();
-        backlog.tick(900);
+        catchUp.tick(900);
         assertThat(isCleared(101, 2, 900)).isTrue();
-        backlog.failed();
+        catchUp.failed();
         assertThat(isCleared(101, 2, 900)).isFalse();
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class MemberHealthTest {
     @Test
-    void aMemberWithoutALeaderSaysSoUntilItHasOne(@TempDir Path directory) {
+    void aMemberWithoutALeaderIsUnhealthyUntilItHasOne(@TempDir Path directory) {
         try (TestGroup group = new TestGroup(directory, 3).form()) {
             TestNode left = group.nodes.get(0);
             assertThat(left.host().trouble(ID)).isEmpty();

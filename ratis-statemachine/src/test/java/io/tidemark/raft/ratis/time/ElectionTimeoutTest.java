@@ -10,7 +10,7 @@ class ElectionTimeoutTest {
     private final ElectionTimeout time = new ElectionTimeout();
 
     @Test
-    void twoSlowSyncsInARowCountAndOneQuickOneEndsThat() {
+    void twoSlowSyncsInARowRaiseTheTimeoutAndAFastOneResetsIt() {
         time.synced(300 * MILLI);
         assertThat(time.millis(0)).isZero();
 
@@ -21,7 +21,7 @@ class ElectionTimeoutTest {
         assertThat(time.millis(0)).isEqualTo(4);
     }
 
-    /** With five voters, each pre-vote that passes has quick answers that come after it. */
+    /** With five voters, every successful pre-vote is followed by fast answers that count as late. */
     @Test
     void theSlowestLateVoteCountsForTenSeconds() {
         time.lateVote(2000 * MILLI, 0);

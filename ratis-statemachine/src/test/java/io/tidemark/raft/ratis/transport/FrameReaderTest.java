@@ -44,7 +44,7 @@ class FrameReaderTest {
         return Frames.number(Frames.encode(kind, text), number);
     }
 
-    /** Says what a node with this secret says on a new connection. */
+    /** Sends the handshake of a node with this secret. */
     private void greet(ClusterSecret theirs) throws IOException {
         List<ByteBuf> out = new ArrayList<>();
         Handshake.Dialling node = new Handshake.Dialling(theirs, NAMELESS, 0, out::add);
@@ -62,7 +62,7 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 12, 13, 14, 29, 1000})
-    void framesAreFoundHoweverTheyAreCut(int bytes) throws IOException {
+    void framesAreReassembledHoweverTheInputIsSplit(int bytes) throws IOException {
         greet(secret);
         ByteBuf all = Unpooled.wrappedBuffer(
                 frame(FrameKind.APPEND, 1, "one"),
@@ -126,14 +126,14 @@ class FrameReaderTest {
     }
 
     @Test
-    void aNodeThatKnowsAnotherSecretHearsSoAndSaysNothingMore() {
+    void aNodeWithAnotherSecretDetectsTheMismatchAndSendsNothingMore() {
         ClusterSecret other = ClusterSecret.of("c", List.of(new ClusterSecret.Credentials("route", "guessed")));
 
         assertThatThrownBy(() -> greet(other)).hasMessage(Handshake.REFUSED);
     }
 
     @Test
-    void anotherBuildIsMetWhereItSharesAFeatureLevel() throws IOException {
+    void anotherBuildIsAcceptedIfItSharesAFeatureLevel() throws IOException {
         int own = FeatureLevels.BUILD.newest();
         Handshake handshake = new Handshake.Accepting(secret, NAMELESS, said::add);
         Introduction.Builder next = Introduction.newBuilder().setNewestLevel(own + 1);
@@ -159,7 +159,7 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, Frames.PAYLOAD_BYTES_MAX + 1, Integer.MAX_VALUE})
-    void nothingIsSetAsideForALengthThatCannotBe(int length) throws IOException {
+    void nothingIsAllocatedForAnInvalidLength(int length) throws IOException {
         greet(secret);
         channel.writeInbound(
                 Unpooled.buffer().writeInt(length).writeByte(2).writeLong(0).writeByte(0));
@@ -168,7 +168,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void whoHasNotGreetedGetsNoMemory() {
+    void aLargeFrameBeforeTheHandshakeIsRefused() {
         channel.writeInbound(Unpooled.buffer()
                 .writeInt(Handshake.BYTES_MAX + 1)
                 .writeByte(1)
@@ -187,7 +187,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void whatTheReceiverCannotReadClosesTheConnection() throws IOException {
+    void anUnparsablePayloadClosesTheConnection() throws IOException {
         greet(secret);
         channel.writeInbound(frame(FrameKind.REFUSAL, 1, "x"));
 

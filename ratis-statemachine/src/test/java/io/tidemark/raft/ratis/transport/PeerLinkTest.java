@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A link to a socket that only listens. */
+/** Tests a link to a socket that only listens. */
 class PeerLinkTest {
     private static final HandshakeListener NAMELESS = receiver -> Introduction.getDefaultInstance();
 
@@ -39,7 +39,7 @@ class PeerLinkTest {
 
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = loops.next();
-    private final ExecutorService aside = Executors.newSingleThreadExecutor();
+    private final ExecutorService blockingExecutor = Executors.newSingleThreadExecutor();
     private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
     private final ClusterSecret secret = ClusterSecret.of("c", List.of(ClusterSecret.Credentials.NONE));
     private ServerSocket server;
@@ -54,7 +54,7 @@ class PeerLinkTest {
     void close() throws IOException {
         server.close();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        aside.shutdownNow();
+        blockingExecutor.shutdownNow();
     }
 
     private PeerLink link(String address) {
@@ -65,7 +65,7 @@ class PeerLinkTest {
                 secret,
                 null,
                 group -> true,
-                aside,
+                blockingExecutor,
                 group -> {},
                 NAMELESS,
                 Timing.NONE);
@@ -73,7 +73,7 @@ class PeerLinkTest {
         return new PeerLink(RaftPeerId.valueOf("b~00000001"), address, loop, bootstrap, config);
     }
 
-    /** Says what the node at the other end says on a new connection. */
+    /** Performs the other node's side of the handshake. */
     private DataInputStream greet(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         OutputStream out = socket.getOutputStream();
@@ -117,9 +117,11 @@ class PeerLinkTest {
         return TermIndexProto.parseFrom(payload(in)).getTerm();
     }
 
-    /** Entries that a leader reads from its disk are sent from aside, those behind them on the event loop. */
+    /**
+     * Entries that a leader reads from disk are sent from the blocking executor, and later ones from the event loop.
+     */
     @Test
-    void whatWasSentFirstArrivesFirst() throws Exception {
+    void framesArriveInTheOrderInWhichTheyWereSent() throws Exception {
         PeerLink link = link("127.0.0.1:" + server.getLocalPort());
         send(link, 1);
         try (Socket socket = server.accept()) {
@@ -128,7 +130,8 @@ class PeerLinkTest {
             payload(in); // Each new connection asks for the other node's clock.
 
             loop.submit(() -> {
-                        CompletableFuture.runAsync(() -> send(link, 2), aside).join();
+                        CompletableFuture.runAsync(() -> send(link, 2), blockingExecutor)
+                                .join();
                         send(link, 3);
                     })
                     .sync();
@@ -138,7 +141,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void whatWasAskedFailsWithTheConnection() throws Exception {
+    void pendingRequestsFailWhenTheConnectionCloses() throws Exception {
         PeerLink link = link("127.0.0.1:" + server.getLocalPort());
         send(link, 1);
         server.accept().close();
@@ -147,7 +150,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void addressThatCannotBeReadFailsWhatWaitsForIt() throws Exception {
+    void anUnparsableAddressFailsTheWaitingRequests() throws Exception {
         PeerLink link = link("nowhere");
         send(link, 1);
         assertThat(failures.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).contains("nowhere");

@@ -1,10 +1,10 @@
 package org.apache.ratis.server.impl;
 
-/** A follower's wait for its leader, which Ratis shows only to its own package. */
+/** Gives tests access to a follower's election timer, which is package-private in Ratis. */
 public final class ElectionTimer {
     private ElectionTimer() {}
 
-    /** The follower's time never runs out from now on. False where it has already. */
+    /** Keeps the follower's election timer from ever expiring. Returns false if it has already expired. */
     public static boolean stop(PatchedDivision division) {
         synchronized (division) {
             if (!division.getInfo().isFollower() || division.getInfo().getLeaderId() == null) {

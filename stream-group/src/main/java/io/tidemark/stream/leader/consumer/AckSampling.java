@@ -4,7 +4,7 @@ import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import java.util.SplittableRandom;
 
-/** Which acks are told to the world: {@code sample_freq} in a hundred. */
+/** Decides which acks are published as metrics: {@code sample_freq} percent of them. */
 final class AckSampling {
     private static final int PERCENT = 100;
 
@@ -21,7 +21,7 @@ final class AckSampling {
                 && (percent >= PERCENT || random.nextInt(PERCENT) < percent);
     }
 
-    /** A config may hold a whole number of any length. */
+    /** The config may hold an integer of any length. */
     private static int percentOf(String number) {
         return (int) Math.min(PERCENT, Double.parseDouble(number));
     }

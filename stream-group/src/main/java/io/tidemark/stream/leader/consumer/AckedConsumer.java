@@ -29,18 +29,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer whose messages are to be acked. Each delivery is recorded in the log before it leaves, so that the next leader
- * knows every ack that can arrive; what isn't acked in time is delivered again. Where the log judged otherwise than this
- * leader expected, its picture is built again from the replicated state.
+ * A consumer whose messages must be acked. Each delivery is recorded in the log before it is sent, so that the next
+ * leader knows every ack that can arrive. A message that isn't acked in time is redelivered. If the log's outcome
+ * differs from what this leader expected, the in-memory state is rebuilt from the replicated state.
  */
 final class AckedConsumer extends ConsumerService {
     /**
-     * The largest message that is prepared: a larger one costs more than the entry that it would save, and is kept in memory
-     * meanwhile.
+     * The largest message that is prefetched. A larger one costs more than the log entry it would save, and occupies
+     * memory in the meantime.
      */
     private static final long MAX_PREPARED_BYTES = 16 << 10;
 
-    /** How far ahead of a busy subject others are looked for. */
+    /** How many messages of busy subjects may be skipped in search of other subjects. */
     private static final int MAX_PASSED_OVER = 10_000;
 
     private final PendingMessages pending = new PendingMessages();
@@ -50,11 +50,11 @@ final class AckedConsumer extends ConsumerService {
     private final OutgoingDeliveries outgoing =
             new OutgoingDeliveries(scope.blocks().cache());
 
-    /** Only the oldest pending message of each subject is with a client. */
+    /** Whether only the oldest pending message of each subject is delivered. */
     private boolean ordersSubjects;
 
     private int inFlight;
-    /** The log holds another state than this leader thinks. */
+    /** Whether the in-memory state differs from the log's. */
     private boolean isStale;
 
     AckedConsumer(LeaderScope scope, ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
@@ -75,7 +75,7 @@ final class AckedConsumer extends ConsumerService {
         refresh(view, nowNanos);
     }
 
-    /** Takes over what the replicated state holds; timers of deliveries that are known go on. */
+    /** Loads the replicated state; the timers of deliveries that are already known keep running. */
     private void rebuild(ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
         pending.takeOver(
                 snapshot.pending(),
@@ -105,7 +105,7 @@ final class AckedConsumer extends ConsumerService {
         return entry != null && entry.stage == Stage.PREPARED;
     }
 
-    // ---- what clients say
+    // ---- client requests
 
     @Override
     public void pull(String reply, PullSpec spec, LazyView view, long nowNanos) {
@@ -121,7 +121,7 @@ final class AckedConsumer extends ConsumerService {
         }
         Entry entry = pending.find(ack.streamSequence());
         if (entry != null && entry.isPassedOver) {
-            return; // nobody has it
+            return; // it was never delivered
         }
         hasMore |= acks.take(ack, entry, nowNanos);
         PullSpec next = ack.next();
@@ -130,7 +130,7 @@ final class AckedConsumer extends ConsumerService {
         }
     }
 
-    // ---- what the log says
+    // ---- applied commands
 
     @Override
     public void reset(ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
@@ -266,7 +266,7 @@ final class AckedConsumer extends ConsumerService {
         StoredMessage message =
                 again == null ? source.peek(view) : scope.blocks().find(again.sequence, view);
         if (message == null && again != null) {
-            // Gone; the effect that says so is on its way.
+            // The message was removed; the effect that reports this is still queued.
             pending.remove(again.sequence);
             return true;
         }
@@ -283,7 +283,8 @@ final class AckedConsumer extends ConsumerService {
             passOver(message);
             return true;
         }
-        // Only now: a request whose client is away for a moment stays until there is something for it.
+        // Chosen only now, so that a request whose client is briefly disconnected stays until there is a message for
+        // it.
         PullRequest request = taker(view, nowNanos);
         boolean mustWait = push == null && request == null || again == null && isEarly(message, nowNanos);
         return !mustWait && offer(message, again, request, view, nowNanos);
@@ -330,7 +331,7 @@ final class AckedConsumer extends ConsumerService {
         return entry;
     }
 
-    /** Goes on with the next message: this one waits for an older one of its subject. */
+    /** Skips a message that must wait for an older one on the same subject. */
     private void passOver(StoredMessage message) {
         source.take();
         Entry entry = pending.passOver(message.sequence(), message.subject());
@@ -359,7 +360,7 @@ final class AckedConsumer extends ConsumerService {
         return pending.dueCount();
     }
 
-    /** Returns false where nats-server would wait for the next pull to give the message up. */
+    /** Returns false if nats-server would wait for the next pull before giving up on the message. */
     private boolean giveUp(Entry entry) {
         boolean isUnaided = push != null || config.maxDeliver() == 1 || pulls.count() > 0 || acks.hasDeadLetters();
         if (isUnaided) {
@@ -369,11 +370,11 @@ final class AckedConsumer extends ConsumerService {
         return isUnaided;
     }
 
-    // ---- deliveries that are recorded before they are asked for
+    // ---- prefetch: deliveries that are recorded before they are requested
 
     /**
-     * Records the next ones already, where pulls come one after another. They may leave until half of the ack wait is over:
-     * another leader would wait for all of it before it gave them to somebody else.
+     * Records the next deliveries in advance if pulls arrive in quick succession. They may be sent until half of the
+     * ack wait has passed: a new leader would wait for the full ack wait before redelivering them.
      */
     private void prepare(LazyView view, long nowNanos) {
         boolean mayWait = push == null
@@ -394,7 +395,9 @@ final class AckedConsumer extends ConsumerService {
         }
     }
 
-    /** Gives a request the first of those that are prepared. Returns false where they are still on their way to the log. */
+    /**
+     * Gives the first prefetched delivery to a request. Returns false if the prefetched deliveries aren't recorded yet.
+     */
     private boolean offerPrepared(LazyView view, long nowNanos) {
         ToClient next = prepared.first();
         PullRequest request = next == null ? null : taker(view, nowNanos);
@@ -424,7 +427,7 @@ final class AckedConsumer extends ConsumerService {
         return true;
     }
 
-    /** The log forgets what is prepared. Returns false where it must get there first. */
+    /** Withdraws the prefetched deliveries from the log. Returns false if they must be recorded first. */
     private boolean withdraw(LazyView view) {
         if (prepared.first() == null || !outgoing.isIdle()) {
             return false;
@@ -433,7 +436,7 @@ final class AckedConsumer extends ConsumerService {
         consumerSequence = prepared.givenConsumer();
         pending.removeRange(deliveredStream + 1, Long.MAX_VALUE);
         outgoing.add(new Withdrawal(new Delivery(deliveredStream, consumerSequence, 0)));
-        source.giveBack(prepared.sequences(), view);
+        source.returnLease(prepared.sequences(), view);
         prepared.reset(deliveredStream, consumerSequence);
         return true;
     }
@@ -460,7 +463,7 @@ final class AckedConsumer extends ConsumerService {
     @Override
     Progress takeProgress(int maxDeliveries, long nowNanos) {
         List<Settling> settling = acks.next();
-        // Acks go first: with some left, no delivery is taken, so that the log keeps their order.
+        // Acks go first: while some are left, no delivery is taken, so that the log preserves their order.
         List<Planned> deliveries = settlements.isEmpty() ? outgoing.take(maxDeliveries) : List.of();
         inFlight++;
         return new Progress(this, settling, deliveries, resets);
@@ -496,7 +499,8 @@ final class AckedConsumer extends ConsumerService {
         Entry entry = delivery.entry();
         if (!isRecorded) {
             release(delivery);
-            // What is settled or gone by now was refused for that. Anything else says that the log holds another state.
+            // A rejection is expected if the message was settled or removed in the meantime. Otherwise the log's state
+            // differs from ours.
             isStale |= pending.holds(entry);
             return;
         }
@@ -527,13 +531,13 @@ final class AckedConsumer extends ConsumerService {
     @Override
     void failed(Progress progress, boolean certainlyNot, LazyView view, long nowNanos) {
         inFlight--;
-        settlements.giveBack(progress.settlements(), certainlyNot);
+        settlements.returnLease(progress.settlements(), certainlyNot);
         progress.deliveries().forEach(this::forget);
         isStale = true;
         refresh(view, nowNanos);
     }
 
-    /** It isn't recorded. */
+    /** Releases a planned delivery that wasn't recorded. */
     private void forget(Planned element) {
         outgoing.left(element);
         if (element instanceof ToClient delivery) {
@@ -541,7 +545,10 @@ final class AckedConsumer extends ConsumerService {
         }
     }
 
-    /** A recorded delivery leaves: to the request it was meant for, to another one, or back. */
+    /**
+     * Sends a recorded delivery to its request or else to another one. If no client is left, the delivery is taken
+     * back.
+     */
     private void handOver(ToClient delivery, long nowNanos) {
         Entry entry = delivery.entry();
         PullRequest request = delivery.request();
@@ -590,7 +597,7 @@ final class AckedConsumer extends ConsumerService {
         return delivery.request() == null && push == null;
     }
 
-    /** Where the log judged otherwise than expected, everything is taken from the replicated state again. */
+    /** Reloads everything from the replicated state if the log's outcome differed from the expected one. */
     private void refresh(LazyView view, long nowNanos) {
         if (!isStale || inFlight > 0) {
             return;
@@ -602,7 +609,7 @@ final class AckedConsumer extends ConsumerService {
         }
     }
 
-    // ---- display
+    // ---- consumer info
 
     @Override
     long numPending(LazyView view) {
@@ -614,7 +621,7 @@ final class AckedConsumer extends ConsumerService {
         return super.numPending(view) + prepared.size();
     }
 
-    /** Without what is only prepared. */
+    /** Excludes deliveries that are only prefetched. */
     @Override
     ConsumerSnapshot given(ConsumerSnapshot recorded) {
         return prepared.isEmpty() && !outgoing.isWithdrawing()

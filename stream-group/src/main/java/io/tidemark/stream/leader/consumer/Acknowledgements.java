@@ -13,11 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients say of the messages that a consumer gave them, on its way into the log and, once it is there, in the picture of
- * what is pending.
+ * Handles one consumer's acks, naks and terminations: queues them for the log and, once they are recorded, applies them
+ * to the in-memory pending messages.
  */
 final class Acknowledgements {
-    /** In one entry, where each is copied: they may be large. */
+    /** Limit per log entry, because each of these messages is copied as a dead letter and may be large. */
     private static final int MAX_GIVEN_UP = 16;
 
     private final PendingMessages pending;
@@ -26,7 +26,7 @@ final class Acknowledgements {
     private LeaderScope scope;
     private ConsumerConfig config;
     private ClientMessages client;
-    /** What is given up goes to another stream. */
+    /** Whether messages that are given up on go to a dead-letter stream. */
     private boolean hasDeadLetters;
 
     Acknowledgements(
@@ -55,8 +55,8 @@ final class Acknowledgements {
     }
 
     /**
-     * Takes what a client says of a delivery; {@code entry} is null where the message isn't pending. Returns true where it is to
-     * be delivered again at once or later.
+     * Handles a client's ack of any kind; {@code entry} is null if the message isn't pending. Returns true if the
+     * message must be redelivered, now or later.
      */
     boolean take(Ack ack, @Nullable Entry entry, long nowNanos) {
         switch (ack.kind()) {
@@ -119,7 +119,10 @@ final class Acknowledgements {
         }
     }
 
-    /** The acks up to there, or this one, are on their way to the log: what they settle isn't delivered again. */
+    /**
+     * Marks the message (with {@code AckPolicy.ALL}, all messages up to it) as having an ack in flight to the log, so
+     * that it isn't redelivered.
+     */
     void markSettling(long sequence) {
         Entry entry = pending.find(sequence);
         List<Entry> covered = config.ackPolicy() == AckPolicy.ALL
@@ -131,7 +134,7 @@ final class Acknowledgements {
         }
     }
 
-    /** Returns true where the message is to be delivered again. */
+    /** Returns true if the message must be redelivered. */
     private boolean nak(Ack ack, @Nullable Entry entry, long nowNanos) {
         if (entry == null || entry.count == 0) {
             client.confirm(ack.reply());
@@ -150,7 +153,7 @@ final class Acknowledgements {
         return true;
     }
 
-    /** The log has it: the message is settled for good. */
+    /** Applies a settlement that the log has recorded, which makes it final. */
     void recorded(Settlement settlement) {
         long sequence = settlement.streamSequence();
         Entry entry = pending.find(sequence);
@@ -175,12 +178,12 @@ final class Acknowledgements {
                 }
             }
             case NAK, POSITION -> {
-                // Nothing changes in the picture: the nak was acted on when it came.
+                // No in-memory change: the nak was handled when it arrived.
             }
         }
     }
 
-    /** What the next entry takes along. */
+    /** Takes the settlements for the next log entry. */
     List<Settling> next() {
         return settlements.take(hasDeadLetters ? MAX_GIVEN_UP : Integer.MAX_VALUE);
     }

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tells those who brought acks when the clients that wait for them have their answers. Until then they keep the acks, for the
- * next leader.
+ * Notifies the nodes that forwarded acks once the waiting clients have their confirmations. Until then those nodes keep
+ * the acks, to resend them to the next leader.
  */
 final class AwaitedAcks {
     private final Deque<Wait> waits = new ArrayDeque<>(0);
@@ -14,12 +14,14 @@ final class AwaitedAcks {
 
     private record Wait(long upTo, Runnable then) {}
 
-    /** Counts an ack on its way to the log; {@code reply} is empty where nobody waits for it. */
+    /**
+     * Counts an ack that is queued for the log; {@code reply} is empty if the client doesn't wait for a confirmation.
+     */
     void taken(String reply) {
         taken += reply.isEmpty() ? 0 : 1;
     }
 
-    /** Counts an ack that was answered, or never will be. */
+    /** Counts an ack that was confirmed or never will be. */
     void ended(String reply) {
         ended += reply.isEmpty() ? 0 : 1;
         while (!waits.isEmpty() && waits.getFirst().upTo <= ended) {
@@ -27,7 +29,7 @@ final class AwaitedAcks {
         }
     }
 
-    /** Runs {@code then} once all that were taken until now have ended. */
+    /** Runs {@code then} once all acks counted so far are finished. */
     void whenEnded(Runnable then) {
         if (ended >= taken) {
             then.run();
@@ -36,7 +38,7 @@ final class AwaitedAcks {
         }
     }
 
-    /** Ends all waits: nothing is answered here any more. */
+    /** Completes all waits, because this leader sends no more confirmations. */
     void stop() {
         ended = taken;
         ended("");

@@ -9,12 +9,12 @@ import java.util.List;
 /**
  * Acks and other settlements of one consumer that aren't in the log yet.
  *
- * <p>An ack whose client doesn't wait for an answer is held for up to 20 ms: the next deliveries usually take it along, which
- * saves an entry of the log. Everything else is due at once.
+ * <p>An ack whose client doesn't wait for a confirmation is buffered for up to 20 ms. It usually shares a log entry
+ * with the next deliveries, which saves an entry. Everything else is due at once.
  */
 final class BufferedAcks {
     private static final long HOLD_NANOS = 20_000_000L;
-    /** So many are worth an entry of their own. */
+    /** This many justify their own log entry. */
     private static final int MAX_HELD = 500;
 
     private static final int MAX_PER_ENTRY = 1024;
@@ -25,7 +25,7 @@ final class BufferedAcks {
     /** {@link Long#MIN_VALUE}: at once. */
     private long dueAtNanos = Long.MAX_VALUE;
 
-    /** An ack; {@code reply} is empty where the client doesn't wait for an answer. */
+    /** Adds an ack; {@code reply} is empty if the client doesn't wait for a confirmation. */
     void add(Settlement settlement, String reply, long nowNanos) {
         held.addLast(new Settling(settlement, reply));
         awaited.taken(reply);
@@ -42,7 +42,7 @@ final class BufferedAcks {
         return held.isEmpty();
     }
 
-    /** Returns false where there is nothing to record. */
+    /** Makes the buffered acks due at once. Returns false if there are none. */
     boolean hurry() {
         if (held.isEmpty()) {
             return false;
@@ -55,12 +55,15 @@ final class BufferedAcks {
         return !held.isEmpty() && (dueAtNanos <= nowNanos || held.size() >= MAX_HELD);
     }
 
-    /** {@link Long#MAX_VALUE} where none waits for its time. */
+    /** {@link Long#MAX_VALUE} if no ack is waiting for the timer. */
     long nextDeadlineNanos() {
         return dueAtNanos == Long.MIN_VALUE ? Long.MAX_VALUE : dueAtNanos;
     }
 
-    /** Takes an entry's worth, in the order in which they came, with at most so many that give a message up. */
+    /**
+     * Takes the settlements for one log entry, in arrival order. At most {@code maxGivenUp} of them give up on a
+     * message.
+     */
     List<Settling> take(int maxGivenUp) {
         List<Settling> taken = new ArrayList<>(Math.min(held.size(), MAX_PER_ENTRY));
         int givenUp = 0;
@@ -73,8 +76,11 @@ final class BufferedAcks {
         return taken;
     }
 
-    /** Puts back, in front, what didn't reach the log; where it may have, only what a repetition doesn't harm. */
-    void giveBack(List<Settling> failed, boolean certainlyNot) {
+    /**
+     * Requeues, at the front, settlements that didn't reach the log. If they may have reached it, only the idempotent
+     * ones are requeued.
+     */
+    void returnLease(List<Settling> failed, boolean certainlyNot) {
         for (int i = failed.size() - 1; i >= 0; i--) {
             Settling settling = failed.get(i);
             if (certainlyNot || isRepeatable(settling.settlement())) {
@@ -86,7 +92,7 @@ final class BufferedAcks {
         }
     }
 
-    /** The acks and terminations among them: repeated, they change nothing. */
+    /** The sequences of the buffered acks and terminations, which are idempotent. */
     List<Long> repeatable() {
         return held.stream()
                 .map(Settling::settlement)

@@ -10,11 +10,11 @@ import io.tidemark.stream.state.consumer.ConsumerReader;
 import io.tidemark.stream.state.consumer.ConsumerSnapshot;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer as its clients see it. */
+/** Builds the consumer info that clients see. */
 public final class ConsumerDescription {
     private ConsumerDescription() {}
 
-    /** {@code service} is null where the leader doesn't serve the consumer yet. */
+    /** {@code service} is null if the leader doesn't serve the consumer yet. */
     public static ConsumerStatus of(
             ConsumerReader reader, ConsumerSnapshot recorded, @Nullable ConsumerService service, LazyView view) {
         ConsumerSnapshot snapshot = service == null ? recorded : service.given(recorded);

@@ -1,6 +1,6 @@
 package io.tidemark.stream.leader.consumer;
 
-import io.tidemark.stream.command.StreamRequest.GiveBack;
+import io.tidemark.stream.command.StreamRequest.ReturnLease;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.leader.context.LazyView;
 import io.tidemark.stream.leader.context.StreamBlocks;
@@ -16,22 +16,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered consumers that a stream's leader has lent to the nodes of their clients, which serve them from their own replicas
- * ({@link LeasedConsumer}). One node serves a consumer at a time: pulls that come meanwhile wait here. Where a loan isn't given
- * back, the leader goes on where it lent, so messages may come twice, as after its own death, and none is skipped. Owned by the
- * leader's thread.
+ * The ordered consumers that a stream's leader has leased to their clients' nodes, which serve them from local replicas
+ * ({@link LeasedConsumer}). Only one node serves a consumer at a time: pulls that arrive during a lease wait here. If a
+ * lease isn't returned, the leader resumes from the position at which it granted the lease. Messages may then be
+ * delivered twice, as after a leader crash, but none is skipped. Owned by the leader's thread.
  */
 public final class ConsumerLeases {
-    /** Far beyond {@link LeasedConsumer#SERVED_NANOS}. */
+    /** Much longer than {@link LeasedConsumer#SERVED_NANOS}. */
     private static final long OVERDUE_NANOS = 1_000_000_000L;
 
-    /** Less than this is read before a loan would pay. */
+    /** With fewer pending messages, the client finishes before a lease would pay off. */
     private static final long MIN_PENDING = 5 * LeasedConsumer.LEFT_TO_LEADER;
 
     private final ServedConsumers consumers;
     private final SplittableRandom random;
 
-    /** By the consumer's name, oldest first. */
+    /** By consumer name, oldest first. */
     private final Map<String, Lease> open = new LinkedHashMap<>();
 
     private static final class Lease {
@@ -40,7 +40,7 @@ public final class ConsumerLeases {
         private final long overdueAtNanos;
         private final List<Runnable> waits = new ArrayList<>(0);
 
-        /** Null once the borrower has its answer. */
+        /** Null once the lease request is answered. */
         private @Nullable Consumer<StreamResponse> borrower;
 
         private long resets;
@@ -58,16 +58,16 @@ public final class ConsumerLeases {
         this.random = random;
     }
 
-    /** Whether the node whose pull has just come should ask for the consumer. */
+    /** Whether to offer a lease to the node whose pull has just arrived. */
     public boolean isOffered(String name) {
         return consumers.named(name) instanceof NoAckConsumer consumer
-                && consumer.leasePolicy.isKeen()
+                && consumer.leasePolicy.shouldOffer()
                 && consumer.source.lastCounted() >= MIN_PENDING
                 && isLeasable(consumer)
                 && !open.containsKey(name);
     }
 
-    /** Only what clients make for reading in order: they notice a message that comes twice, and begin anew. */
+    /** Only ordered consumers qualify: their clients detect a duplicate message and recreate the consumer. */
     private static boolean isLeasable(NoAckConsumer consumer) {
         ConsumerConfig config = consumer.config;
         return config.ackPolicy() == ConsumerConfig.AckPolicy.NONE
@@ -77,10 +77,10 @@ public final class ConsumerLeases {
                 && config.priority().policy() == ConsumerConfig.PriorityPolicy.NONE
                 && !consumer.scope.retainsByAcks()
                 && !consumer.isPaused()
-                && consumer.source.isBehindSnapshot();
+                && consumer.source.isPastSnapshot();
     }
 
-    /** Answers once the pulls that came before are served: with the loan, or that there is none. */
+    /** Grants or denies the lease once the earlier pulls are served. */
     public void lease(String name, long nowNanos, Consumer<StreamResponse> borrower) {
         if (isOffered(name) && consumers.named(name) instanceof NoAckConsumer consumer) {
             open.put(name, new Lease(consumer, random.nextLong(), nowNanos + OVERDUE_NANOS, borrower));
@@ -89,8 +89,8 @@ public final class ConsumerLeases {
         }
     }
 
-    /** Ignored where the loan has ended otherwise, or is another leader's. */
-    public void takeBack(GiveBack back, long nowNanos) {
+    /** Ignored if the lease is already over or was granted by another leader. */
+    public void takeBack(ReturnLease back, long nowNanos) {
         Lease lease = open.get(back.consumer());
         if (lease != null && lease.id == back.lease()) {
             boolean counts = lease.consumer.resets == lease.resets;
@@ -98,7 +98,7 @@ public final class ConsumerLeases {
         }
     }
 
-    /** Runs {@code then} once the present loans of the consumers with such a name have ended; at once where there are none. */
+    /** Runs {@code then} once the current leases of the matching consumers are over; immediately if there are none. */
     public void whenBack(Predicate<String> names, Runnable then) {
         List<Lease> awaited = open.isEmpty()
                 ? List.of()
@@ -117,7 +117,7 @@ public final class ConsumerLeases {
         }));
     }
 
-    /** Behind the serving of consumers: grants or refuses what was asked for, and ends what is overdue. */
+    /** Grants or denies requested leases and expires overdue ones. Called after the consumers are served. */
     public void advance(LazyView view, boolean isServing, long nowNanos) {
         if (open.isEmpty()) {
             return;
@@ -135,7 +135,7 @@ public final class ConsumerLeases {
         }
     }
 
-    /** True while the loan can be granted, now or when the waiting pulls have been served. */
+    /** Whether the lease can be granted, now or after the waiting pulls are served. */
     private boolean mayGrant(NoAckConsumer consumer, LazyView view) {
         StreamBlocks blocks = consumer.scope.blocks();
         return consumers.find(consumer.id()) == consumer
@@ -164,9 +164,9 @@ public final class ConsumerLeases {
         NoAckConsumer consumer = lease.consumer;
         open.remove(consumer.config.name());
         if (delivered > 0 && consumer.pulls.isEmpty()) {
-            consumer.leasePolicy.fed(nowNanos);
+            consumer.leasePolicy.leaseUsed(nowNanos);
         } else {
-            consumer.leasePolicy.rest(nowNanos);
+            consumer.leasePolicy.backOff(nowNanos);
         }
         consumer.takeBack(delivered, last, nowNanos);
         consumers.ready(consumer);
@@ -180,7 +180,7 @@ public final class ConsumerLeases {
         return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().overdueAtNanos;
     }
 
-    /** The leader ends: nobody waits for a loan any more. */
+    /** Terminates all leases and completes the waits for them, because the leader is stopping. */
     public void stop(long nowNanos) {
         List.copyOf(open.values()).forEach(lease -> end(lease, 0, 0, nowNanos));
     }

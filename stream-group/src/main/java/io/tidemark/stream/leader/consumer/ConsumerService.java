@@ -29,17 +29,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream's leader does for one consumer: gives messages to waiting pulls or to the push subject, in order, as fast as
- * the consumer wants them. Soft: built from the replicated state. What the log has to know of its deliveries is the
- * subclasses' part: {@link AckedConsumer} where acks are asked for, {@link NoAckConsumer} where they aren't.
+ * Serves one consumer on the stream's leader: delivers messages to waiting pulls or to the push subject, in order and
+ * at the consumer's pace. This is soft state, built from the replicated state. The subclasses decide what to record in
+ * the log: {@link AckedConsumer} if acks are required, {@link NoAckConsumer} otherwise.
  */
 public abstract class ConsumerService {
     private static final int MAX_PER_RUN = 1024;
     private static final long UNFINISHED_RETRY_NANOS = 50_000_000L;
 
-    /** A consumer whose way to its clients is full looks again after so long. */
+    /** Retry interval while the path to the consumer's clients is congested. */
     private static final long ROOM_RETRY_NANOS = 5_000_000L;
-    /** A change of interest may be missed; a push consumer without listeners looks again after so long. */
+    /** How often a push consumer without subscribers rechecks interest, in case a change was missed. */
     private static final long INTEREST_CHECK_NANOS = 2_000_000_000L;
 
     final MessageSource source;
@@ -54,18 +54,18 @@ public abstract class ConsumerService {
 
     @Nullable
     PushTarget push;
-    /** The consumer sequence of the last delivery that was given to somebody, or is on its way there through the log. */
+    /** The consumer sequence of the last delivery that was sent or is being recorded. */
     long consumerSequence;
-    /** Nothing above it was given to anybody. */
+    /** No higher stream sequence has been delivered. */
     long deliveredStream;
-    /** How often the consumer has begun anew. */
+    /** How many times the consumer has been reset. */
     long resets;
-    /** When its pause ends; {@link Long#MAX_VALUE} where it isn't paused. */
+    /** When the pause expires; {@link Long#MAX_VALUE} if the consumer isn't paused. */
     private long resumesAtNanos = Long.MAX_VALUE;
-    /** Something may be given that wasn't before. */
+    /** Whether more messages may have become deliverable. */
     boolean hasMore;
 
-    /** Since where this leader knows that the consumer has skipped nothing. */
+    /** The position from which this leader knows that the consumer has skipped no message. */
     WorkQueueCleanup.Run run;
 
     private SubjectFilter filter;
@@ -108,12 +108,12 @@ public abstract class ConsumerService {
         return config;
     }
 
-    /** Which messages are its own. */
+    /** The consumer's subject filter. */
     SubjectFilter filter() {
         return filter;
     }
 
-    /** The config changed; what waits and is pending stays. */
+    /** Applies a changed config; waiting pulls and pending messages are kept. */
     public void reconfigure(LeaderScope newScope, ConsumerConfig newConfig, LazyView view, long nowNanos) {
         boolean filterChanged = !newConfig.filterSubjects().equals(config.filterSubjects());
         configure(newScope, newConfig, nowNanos);
@@ -147,7 +147,7 @@ public abstract class ConsumerService {
         source.seek(filter, sequence, view);
     }
 
-    /** The subject whose interest matters; empty on pull consumers. */
+    /** The deliver subject whose interest is watched; empty for pull consumers. */
     public Optional<String> watchedSubject() {
         return Optional.ofNullable(push).map(target -> target.subject);
     }
@@ -168,7 +168,7 @@ public abstract class ConsumerService {
         }
     }
 
-    // ---- what clients say
+    // ---- client requests
 
     public void pull(String reply, PullSpec spec, LazyView view, long nowNanos) {
         inactivity.used(nowNanos);
@@ -180,12 +180,15 @@ public abstract class ConsumerService {
 
     public abstract void ack(Ack ack, LazyView view, long nowNanos);
 
-    /** Runs {@code then} once the acks that ask for an answer have it, or this has stopped. */
+    /** Runs {@code then} once the acks that request a confirmation have received it, or this service has stopped. */
     public void whenConfirmed(Runnable then) {
         then.run();
     }
 
-    /** {@code lastStream} and {@code lastConsumer} are what the client has got, where it says so; else 0. */
+    /**
+     * {@code lastStream} and {@code lastConsumer} are the last sequences that the client received, or 0 if it doesn't
+     * report them.
+     */
     public void flowControl(String reply, long lastStream, long lastConsumer, long nowNanos) {
         inactivity.used(nowNanos);
         if (push != null && push.answered(reply)) {
@@ -194,7 +197,7 @@ public abstract class ConsumerService {
         }
     }
 
-    /** The client has got all up to there. */
+    /** Called when the client has received everything up to these sequences. */
     void reached(long lastStream, long lastConsumer) {}
 
     public void interestChanged(long nowNanos) {
@@ -216,38 +219,44 @@ public abstract class ConsumerService {
         }
     }
 
-    // ---- what the log says
+    // ---- applied commands
 
-    /** Messages that pass the filter arrived, with consecutive sequences. Returns false where nobody could take them. */
+    /**
+     * Called when matching messages with consecutive sequences have arrived. Returns false if no client could take
+     * them.
+     */
     boolean arrived(long first, long last) {
         source.arrived(first, last);
         hasMore |= isAwaited();
         return isAwaited();
     }
 
-    /** Whether a message that arrives may have a taker. */
+    /** Whether a client may be waiting for a new message. */
     final boolean isAwaited() {
         return push != null || !pulls.isEmpty();
     }
 
-    /** Returns true where it may go on because of that. */
+    /** Returns true if the removal may allow more deliveries. */
     boolean removed(Cause cause, List<SequenceRange> ranges) {
         ranges.forEach(source::removed);
         return false;
     }
 
-    /** Shows from now on which messages it waits for: it has to hear of their removal. */
+    /**
+     * Registers the consumer's pending messages in {@code holders} from now on, so that it is notified of their
+     * removal.
+     */
     void showIn(SequenceHolders<ConsumerService> holders) {}
 
-    /** Takes back {@link #showIn}. */
+    /** Undoes {@link #showIn}. */
     void hide() {}
 
-    /** True while it has to hear of every removal, or holds acks back. */
+    /** True while the consumer must be notified of every removal, or has buffered acks. */
     boolean isAttentive() {
         return source.isAttentive();
     }
 
-    /** The consumer begins anew; who waits goes on waiting. */
+    /** Resets the consumer; waiting pulls keep waiting. */
     public void reset(ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
         sentConsumerSequence = snapshot.position().deliveredConsumer();
         sentStreamSequence = snapshot.position().deliveredStream();
@@ -256,17 +265,17 @@ public abstract class ConsumerService {
         hasMore = true;
     }
 
-    /** Pending messages that went with their messages. */
+    /** Called for pending deliveries that were removed together with their messages. */
     public void pendingRemoved(List<RemovedDelivery> deliveries) {}
 
     // ---- timers
 
-    /** Nothing is delivered for now. */
+    /** While the consumer is paused, nothing is delivered. */
     final boolean isPaused() {
         return resumesAtNanos != Long.MAX_VALUE;
     }
 
-    /** The pin ends, of whoever has it. Returns false where the consumer has no such group. */
+    /** Unpins whichever client is pinned. Returns false if the consumer has no such priority group. */
     public boolean unpin(String group) {
         if (!config.priority().groups().contains(group)) {
             return false;
@@ -281,7 +290,7 @@ public abstract class ConsumerService {
         hasMore = true;
     }
 
-    /** Does what is due: timeouts, heartbeats, redelivery timers. */
+    /** Runs due timers: timeouts, heartbeats and redeliveries. */
     public void tick(long nowNanos) {
         if (resumesAtNanos <= nowNanos) {
             resumesAtNanos = Long.MAX_VALUE;
@@ -311,12 +320,12 @@ public abstract class ConsumerService {
         }
     }
 
-    /** True where the client's answer to flow control would settle something. */
+    /** True if the client's flow control response would acknowledge messages. */
     boolean wantsAnswer() {
         return false;
     }
 
-    /** The command to mark it with, once nobody has used it for its threshold. */
+    /** The command that marks the consumer inactive, once it has been unused for its inactive threshold. */
     public Optional<StreamCommand> inactivity(long nowNanos) {
         if (!inactivity.isOver(nowNanos)) {
             return Optional.empty();
@@ -329,12 +338,12 @@ public abstract class ConsumerService {
         return Optional.of(new StreamCommand.MarkInactive(id));
     }
 
-    /** True while some client may still work on a message. */
+    /** True while a client may still be processing a message. */
     boolean awaitsAcks() {
         return false;
     }
 
-    /** When to serve it again; {@link Long#MIN_VALUE}: at once. */
+    /** When to serve the consumer again; {@link Long#MIN_VALUE} means at once. */
     long nextDeadlineNanos() {
         if (hasMore) {
             return Long.MIN_VALUE;
@@ -348,7 +357,7 @@ public abstract class ConsumerService {
 
     // ---- serving
 
-    /** Gives out what can be given out now. */
+    /** Delivers the messages that are deliverable now. */
     public void serve(LazyView view, long nowNanos) {
         hasMore = false;
         if (isPaused()) {
@@ -368,7 +377,8 @@ public abstract class ConsumerService {
             return false;
         }
         boolean isPendingDelete = hasTaker() && !scope.blocks().awaitsRepair(view) && source.isNextPendingDelete(view);
-        // An ack may make room for a doomed message, which would then stay for ever behind its consumer.
+        // An ack may make room for a message that is pending deletion. If the consumer had skipped that message, it
+        // would stay forever.
         if (isPendingDelete ? scope.retainsByAcks() : scope.blocks().awaitsRepair(view)) {
             awaitUnfinished(nowNanos);
             return false;
@@ -379,20 +389,20 @@ public abstract class ConsumerService {
         return isPendingDelete || serveOne(view, nowNanos);
     }
 
-    /** Goes on a little later, when the stream may have finished a removal or a repair. */
+    /** Retries a little later, when the stream may have finished a removal or a repair. */
     final void awaitUnfinished(long nowNanos) {
         waitsUntil(nowNanos + UNFINISHED_RETRY_NANOS, nowNanos);
     }
 
-    /** Returns false where nothing more can be done now. */
+    /** Returns false if nothing more can be done now. */
     abstract boolean serveOne(LazyView view, long nowNanos);
 
-    /** A client may take a message now. */
+    /** Whether a client can take a message now. */
     final boolean hasTaker() {
         return push == null ? !pulls.isEmpty() : push.isOpen();
     }
 
-    /** The request that may get the next message; null where none may, and for push. */
+    /** The request that may get the next message; null if there is none, and for push consumers. */
     final @Nullable PullRequest taker(LazyView view, long nowNanos) {
         return push == null ? pulls.next(numRoughlyPending(view), ackPending(), nowNanos) : null;
     }
@@ -406,20 +416,20 @@ public abstract class ConsumerService {
         return 0;
     }
 
-    /** True where no new message may be given before something is settled. */
+    /** True if no new message may be delivered until a pending one is settled. */
     abstract boolean isFull();
 
-    /** How many messages wait for redelivery, at most. */
+    /** An upper bound on the number of messages that wait for redelivery. */
     int dueCount() {
         return 0;
     }
 
-    /** True where the message keeps its distance to the one before it, and has to wait for that. */
+    /** True if replay at the original pace requires the message to wait. */
     final boolean isEarly(StoredMessage message, long nowNanos) {
         return waitsUntil(pace.dueAtNanos(message, nowNanos), nowNanos);
     }
 
-    /** True where the consumer's rate doesn't allow so many bytes yet. */
+    /** True if the consumer's rate limit doesn't allow this many bytes yet. */
     final boolean isTooFast(long bytes, long nowNanos) {
         return push != null && waitsUntil(push.allowedAtNanos(bytes, nowNanos), nowNanos);
     }
@@ -431,7 +441,7 @@ public abstract class ConsumerService {
         return atNanos > nowNanos;
     }
 
-    /** Returns false where the request ends instead, because the message is larger than what it still takes. */
+    /** Returns false, and terminates the request, if the message exceeds the request's remaining bytes. */
     final boolean fits(@Nullable PullRequest request, long bytes) {
         if (request != null && request.hasByteBudget && bytes > request.bytesLeft) {
             pulls.endOversized(request);
@@ -449,19 +459,19 @@ public abstract class ConsumerService {
         }
     }
 
-    /** The first client that gets a message is the only one from then on. */
+    /** Pins the first client that gets a message; from then on it is the only recipient. */
     final void pin(PullRequest request) {
         PinnedClient pinned = pulls.pinned;
         if (config.priority().policy() == PriorityPolicy.PINNED_CLIENT && pinned.isFree() && !request.claim.isPlain()) {
             pinned.take(
                     request.claim.group(), scope.random(), scope.epochNanos().getAsLong());
-            pinned.used(request.desiredAtNanos, config.priority().timeoutNanos());
+            pinned.used(request.interestSeenAtNanos, config.priority().timeoutNanos());
             request.pinId = pinned.pin().clientId();
             scope.advisories().pinned(scope.about(config), request.claim.group(), request.pinId);
         }
     }
 
-    /** Returns false where nobody listens. */
+    /** Returns false if there is no subscriber. */
     final boolean send(@Nullable PullRequest request, StoredMessage message, String ackReply) {
         return request != null
                 ? client.deliver(request, message, ackReply)
@@ -483,26 +493,26 @@ public abstract class ConsumerService {
 
     // ---- recording
 
-    /** What was held back is recorded next. Returns false where there is nothing. */
+    /** Makes buffered progress due for recording. Returns false if there is none. */
     public abstract boolean recordHeld();
 
-    /** No client is served here from now on: what the next leader should know is recorded next. */
+    /** Makes all state that the next leader needs due for recording, because this leader stops serving clients. */
     public abstract void recordAll(LazyView view);
 
     abstract boolean hasProgress(long nowNanos);
 
-    /** What is to be recorded next, at most so many deliveries. */
+    /** Takes the progress to record next, with at most {@code maxDeliveries} deliveries. */
     abstract Progress takeProgress(int maxDeliveries, long nowNanos);
 
-    /** The progress was applied. */
+    /** Called when the progress was applied. */
     abstract void recorded(Progress progress, ConsumerOutcome outcome, LazyView view, long nowNanos);
 
-    /** The progress didn't reach the log, or, unless {@code certainlyNot}, may have. */
+    /** Called when the proposal failed. Unless {@code certainlyNot}, the progress may still have reached the log. */
     abstract void failed(Progress progress, boolean certainlyNot, LazyView view, long nowNanos);
 
-    // ---- end and display
+    // ---- stopping and consumer info
 
-    /** Ends the waiting pulls with a status. */
+    /** Terminates the waiting pulls with a status. */
     public void stop(String status) {
         unwatch();
         pulls.endAll(status, false);
@@ -512,17 +522,17 @@ public abstract class ConsumerService {
         return pulls.count();
     }
 
-    /** What was never given to anybody. */
+    /** The number of messages that were never delivered. */
     long numPending(LazyView view) {
         return source.numPending(view);
     }
 
-    /** How many of the pending messages may be given now. */
+    /** How many of the pending messages can be delivered now. */
     long numAvailable(LazyView view) {
         return numPending(view);
     }
 
-    /** The consumer as its clients know it, out of what the log has recorded. */
+    /** The consumer's state as clients see it, derived from the state recorded in the log. */
     abstract ConsumerSnapshot given(ConsumerSnapshot recorded);
 
     boolean isPushBound() {

@@ -3,11 +3,11 @@ package io.tidemark.stream.leader.consumer;
 import io.tidemark.stream.model.Durations;
 
 /**
- * When a consumer was used last, and whether it is to be removed because that is too long ago. Counts from this leader's
- * readiness on.
+ * Tracks when a consumer was last used, and whether it has exceeded its inactive threshold and must be removed. The
+ * timer starts when this leader becomes ready.
  */
 public final class InactivityTimer {
-    /** The meta group may not have been there when it was asked to remove the consumer. */
+    /** The meta group may have been unavailable when it was asked to remove the consumer. */
     private static final long ASK_AGAIN_NANOS = 10_000_000_000L;
 
     private long thresholdNanos;
@@ -15,7 +15,7 @@ public final class InactivityTimer {
     private long askAtNanos = Long.MAX_VALUE;
     private boolean isMarking;
 
-    /** @param newThresholdNanos 0: it is never removed */
+    /** @param newThresholdNanos 0 if the consumer is never removed */
     void configure(long newThresholdNanos, long nowNanos) {
         thresholdNanos = newThresholdNanos;
         usedAtNanos = nowNanos;
@@ -27,12 +27,12 @@ public final class InactivityTimer {
         usedAtNanos = nowNanos;
     }
 
-    /** This leader itself was held up: that doesn't count against its consumers. */
+    /** Discounts a pause of the leader's own process, which must not count against its consumers. */
     public void pausedFor(long nanos) {
         usedAtNanos += nanos;
     }
 
-    /** True once the consumer is to be marked in the log, unless it turns out to be in use. */
+    /** True once the consumer should be marked inactive in the log, unless it turns out to be in use. */
     boolean isOver(long nowNanos) {
         return thresholdNanos > 0 && !isMarking && nowNanos >= usedAtNanos + Durations.bounded(thresholdNanos);
     }
@@ -41,19 +41,19 @@ public final class InactivityTimer {
         isMarking = true;
     }
 
-    /** The mark didn't reach the log: try again later. */
+    /** Called when the mark didn't reach the log; it is retried later. */
     public void markFailed(long nowNanos) {
         isMarking = false;
         usedAtNanos = nowNanos;
     }
 
-    /** The log has the mark, and the meta group was asked to remove the consumer. */
+    /** Called when the log has the mark and the meta group was asked to remove the consumer. */
     public void asked(long nowNanos) {
         isMarking = true;
         askAtNanos = nowNanos + ASK_AGAIN_NANOS;
     }
 
-    /** True where the consumer should have been removed by now. */
+    /** True if the consumer should have been removed by now. */
     public boolean isAskedInVain(long nowNanos) {
         return nowNanos >= askAtNanos;
     }

@@ -1,6 +1,6 @@
 package io.tidemark.stream.leader.consumer;
 
-/** Whether a consumer's client pulls so quickly that lending the consumer to the client's node pays. */
+/** Decides whether a client pulls fast enough that leasing its consumer to the client's node pays off. */
 final class LeasePolicy {
     private static final int QUICK_PULLS = 4;
     private static final long QUICK_NANOS = 20_000_000L;
@@ -10,24 +10,24 @@ final class LeasePolicy {
     private long servedAtNanos;
     private long restsUntilNanos = Long.MIN_VALUE;
 
-    /** @param isPlain whether a borrower would take the pull */
+    /** @param isPlain whether a leaseholder could serve the pull */
     void pulled(boolean isPlain, long nowNanos) {
         boolean isQuick = isPlain && nowNanos - servedAtNanos <= QUICK_NANOS && nowNanos >= restsUntilNanos;
         quickPulls = isQuick ? Math.min(QUICK_PULLS, quickPulls + 1) : 0;
         servedAtNanos = nowNanos;
     }
 
-    boolean isKeen() {
+    boolean shouldOffer() {
         return quickPulls == QUICK_PULLS;
     }
 
-    /** A loan has ended that was used: the client's next pull is in time. */
-    void fed(long nowNanos) {
+    /** Called after a lease that was used, so that the client's next pull still counts as quick. */
+    void leaseUsed(long nowNanos) {
         servedAtNanos = nowNanos;
     }
 
-    /** A loan was in vain, or kept another client waiting: the next one has to wait. */
-    void rest(long nowNanos) {
+    /** Delays the next lease after one that was unused or kept another client waiting. */
+    void backOff(long nowNanos) {
         quickPulls = 0;
         restsUntilNanos = nowNanos + REST_NANOS;
     }

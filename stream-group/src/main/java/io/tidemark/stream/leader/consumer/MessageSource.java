@@ -10,45 +10,50 @@ import io.tidemark.stream.state.read.StreamReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages a consumer hasn't been given yet, in order, and how many there are. It keeps their positions; the messages
- * are found in {@link StreamBlocks} when their turn comes.
+ * Tracks which messages a consumer has yet to deliver, in order, and how many there are. It keeps only their sequences;
+ * each message is fetched from {@link StreamBlocks} when it is next.
  */
 final class MessageSource {
-    /** Runs of positions. What arrives beyond them is looked up in the store later. */
+    /**
+     * Maximum number of sequence runs to read ahead. Messages that arrive beyond that are looked up in the store later.
+     */
     private static final int MAX_AHEAD = 1024;
 
-    /** Where more than this is left, a delivery may tell a number that was counted some deliveries ago. */
+    /** If more than this many are pending, a delivery may report a count that was taken some deliveries ago. */
     private static final long MIN_ROUGH = 1000;
 
-    /** A count costs more the more is left, so it does for this part of them. */
+    /** Counting costs more the more messages are pending, so one count is reused for this fraction (1/n) of them. */
     private static final int ROUGH_SHARE = 16;
 
     private final StreamBlocks blocks;
     private final long snapshotLast;
     private final SequenceRuns ahead = new SequenceRuns();
-    /** For last per subject: what is left of the messages that were last when the consumer was made. */
+    /**
+     * For {@code last_per_subject}: the remaining messages that were last on their subjects when the consumer was
+     * created.
+     */
     private SequenceList snapshot = SequenceList.EMPTY;
 
     private SubjectFilter filter;
     private long cursor;
 
-    /** Where {@link #seek} has last put the cursor. */
+    /** The cursor position set by the last {@link #seek}. */
     private long sought;
 
-    /** All that pass up to here are in {@code ahead}, or were before. */
+    /** All matching sequences up to this one have been added to {@code ahead}. */
     private long readTo;
-    /** {@code ahead} has all that there is, and gets what arrives. */
+    /** Whether {@code ahead} reaches the end of the stream, so that new messages are appended to it. */
     private boolean isAtEnd;
 
     private long numPending;
     private long countedUpTo;
     private boolean isCounted;
-    /** Removals that the count knows. */
+    /** The removals that the count already reflects. */
     private long knownRemovals;
 
     private long knownRemovedSequences;
 
-    /** So many more deliveries may tell the last count. */
+    /** How many more deliveries may reuse the last count. */
     private long roughLeft;
 
     MessageSource(StreamBlocks blocks, SubjectFilter filter, long snapshotLast) {
@@ -57,7 +62,7 @@ final class MessageSource {
         this.snapshotLast = snapshotLast;
     }
 
-    /** Goes on at {@code sequence}, whatever was read before. */
+    /** Moves the cursor to {@code sequence} and discards the read-ahead. */
     void seek(SubjectFilter newFilter, long sequence, LazyView view) {
         filter = newFilter;
         cursor = sequence;
@@ -73,11 +78,11 @@ final class MessageSource {
     }
 
     /**
-     * Goes on with messages that were taken last. Unlike a {@link #seek} it needn't look at all subjects again.
+     * Rewinds to the most recently taken messages. Unlike {@link #seek}, this needn't scan all subjects again.
      *
-     * @param taken ascending; what was taken behind the first and isn't among them is gone
+     * @param taken ascending; a message that was taken after the first one and isn't listed has been removed
      */
-    void giveBack(long[] taken, LazyView view) {
+    void returnLease(long[] taken, LazyView view) {
         if (taken[0] < sought) {
             seek(filter, taken[0], view);
             return;
@@ -89,12 +94,12 @@ final class MessageSource {
         }
     }
 
-    /** The sequence before which nothing more is given. */
+    /** The lowest sequence that may still be delivered. */
     long cursor() {
         return cursor;
     }
 
-    /** The next message; null where there is none now. It stays the next one until {@link #take}. */
+    /** The next message, or null if there is none now. It remains the next one until {@link #take}. */
     @Nullable
     StoredMessage peek(LazyView view) {
         while (true) {
@@ -106,12 +111,12 @@ final class MessageSource {
             if (next != null) {
                 return next;
             }
-            ahead.removeFirst(1); // it went in the meantime
+            ahead.removeFirst(1); // removed in the meantime
         }
     }
 
     private void endReached() {
-        // Once the cursor has passed a removal, that no longer shows that the count is too high.
+        // Check now: once the cursor has passed a removal, the removal no longer reveals that the count is too high.
         isCounted &= !isRemovedAhead();
         cursor = Math.max(cursor, blocks.last() + 1);
         if (countedUpTo <= blocks.last()) {
@@ -121,7 +126,7 @@ final class MessageSource {
         }
     }
 
-    /** Returns false where there is nothing left to read. */
+    /** Returns false if there is nothing left to read. */
     private boolean readAhead(LazyView view) {
         while (ahead.isEmpty() && !isAtEnd) {
             if (snapshot.isEmpty()) {
@@ -134,20 +139,20 @@ final class MessageSource {
         return !ahead.isEmpty();
     }
 
-    /** Whether the next message is removed for clients, although it is still stored. */
+    /** Whether the next message is deleted as far as clients are concerned, although it is still stored. */
     boolean isNextPendingDelete(LazyView view) {
         StoredMessage next = blocks.holdsPendingDeletes(view) ? peek(view) : null;
         return next != null && view.reader().pendingDeletes().includes(next);
     }
 
-    /** Takes what {@link #peek} showed. */
+    /** Consumes the message that {@link #peek} returned. */
     void take() {
         take(1);
     }
 
     /**
-     * The next messages, as far as neither they nor the number of those behind them have to be looked up: {@link #lastCounted}
-     * is what each of them may tell. Null where there is none.
+     * The next messages that can be delivered without a lookup or a recount, so that their pending counts can be
+     * derived from {@link #lastCounted}. Null if there are none.
      */
     @Nullable
     BlockSlice atHand() {
@@ -161,13 +166,13 @@ final class MessageSource {
         return held.atMost(Math.min(counted, ahead.firstRunLength()));
     }
 
-    /** Takes the first messages of what {@link #atHand} showed. */
+    /** Consumes the first {@code count} messages of the slice that {@link #atHand} returned. */
     void take(int count) {
         long first = ahead.first();
         long last = first + count - 1;
         ahead.removeFirst(count);
         blocks.taken(last, count);
-        // Once the cursor is behind it, a removal no longer shows that the count is too high.
+        // Check now: once the cursor has passed a removal, the removal no longer reveals that the count is too high.
         isCounted &= first == cursor || !isRemovedAhead();
         cursor = last + 1;
         roughLeft -= count;
@@ -177,9 +182,11 @@ final class MessageSource {
     }
 
     /**
-     * Somebody else has given out the next messages, so many, up to {@code last}. Not within the snapshot.
+     * Skips {@code taken} messages, up to {@code last}, that a leaseholder has delivered. Not valid within the
+     * snapshot.
      *
-     * @param removals how many there had been when that one began to read: it has given out what went since, too
+     * @param removals the removal count when the leaseholder began to read; it has also delivered messages that were
+     *     removed since
      */
     void skip(long taken, long last, long removals) {
         isCounted &= blocks.removals().lastSince(removals) < cursor;
@@ -191,14 +198,18 @@ final class MessageSource {
         isAtEnd = false;
     }
 
-    /** True where all that is left to give is found by walking the stream from the cursor on. */
-    boolean isBehindSnapshot() {
+    /**
+     * True if the cursor is past the snapshot, so that scanning the stream from the cursor finds all remaining
+     * messages.
+     */
+    boolean isPastSnapshot() {
         return cursor > snapshotLast;
     }
 
-    /** How many matching messages are left to give; where there are many, it may be a little behind. */
+    /** The number of matching messages left to deliver; may be slightly stale if there are many. */
     long roughlyPending(LazyView view) {
-        // Clients stop at the message that says 0: near the end the count is exact, however the end has come near.
+        // Clients stop at the message that reports 0, so the count is exact near the end, whether deliveries or
+        // removals shortened the rest.
         return atLeastPending() > MIN_ROUGH && roughLeft > 0 ? numPending : numPending(view);
     }
 
@@ -206,7 +217,7 @@ final class MessageSource {
         return numPending - (blocks.removals().sequences() - knownRemovedSequences);
     }
 
-    /** How many matching messages are left to give. */
+    /** The number of matching messages left to deliver. */
     long numPending(LazyView view) {
         if (!isCounted || isRemovedAhead()) {
             StreamReader reader = view.reader();
@@ -218,12 +229,12 @@ final class MessageSource {
         return numPending;
     }
 
-    /** What was left to give when it was last counted, less what was taken since. */
+    /** The last count of pending messages, minus those taken since. */
     long lastCounted() {
         return numPending;
     }
 
-    /** Whether a message that was counted may have gone since. */
+    /** Whether a counted message may have been removed since the count. */
     private boolean isRemovedAhead() {
         return blocks.removals().lastSince(knownRemovals) >= cursor;
     }
@@ -234,12 +245,14 @@ final class MessageSource {
         knownRemovedSequences = blocks.removals().sequences();
     }
 
-    /** True where {@link #removed} has to hear of each removal: what is left of the snapshot is counted by it. */
+    /**
+     * True if {@link #removed} must be called for every removal, to keep the count of the remaining snapshot correct.
+     */
     boolean isAttentive() {
         return !snapshot.isEmpty();
     }
 
-    /** Messages that pass arrived, with consecutive sequences. */
+    /** Called when matching messages with consecutive sequences have arrived. */
     void arrived(long firstArrived, long last) {
         long first = Math.max(firstArrived, Math.max(cursor, snapshotLast + 1));
         if (first > last) {

@@ -23,10 +23,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer whose messages aren't acked one by one: they leave at once, and the log hears once a second how far it has got.
- * If the leader dies, the next one may give the messages of that second again.
+ * A consumer whose messages aren't acked individually. They are sent at once, and the consumer's position is recorded
+ * in the log once a second. If the leader crashes, the next one may redeliver the messages of that second.
  *
- * <p>Under the policy {@code flow_control} the client's answers to flow control requests say what it has got: that is settled.
+ * <p>With the ack policy {@code flow_control}, the client's flow control responses report what it has received, and
+ * those messages count as acked.
  */
 final class NoAckConsumer extends ConsumerService {
     private static final long RECORD_INTERVAL_NANOS = 1_000_000_000L;
@@ -34,9 +35,9 @@ final class NoAckConsumer extends ConsumerService {
     final LeasePolicy leasePolicy = new LeasePolicy();
 
     private final boolean hasFloor;
-    /** When something was last sent, since the epoch. */
+    /** When a message was last sent, since the epoch. */
     private long sentAtNanos;
-    /** When the client last said what it has got, since the epoch. */
+    /** When the client last reported its position, since the epoch. */
     private long reachedAtNanos;
 
     private long recordedStream;
@@ -47,10 +48,10 @@ final class NoAckConsumer extends ConsumerService {
 
     private Reach floor;
 
-    /** Messages may leave in runs, and no run was refused in this turn. */
+    /** Whether messages may be sent in runs and no run has been refused in this turn. */
     private boolean offersRuns;
 
-    /** Another node serves it for now: see {@link ConsumerLeases}. */
+    /** Whether another node serves the consumer for now; see {@link ConsumerLeases}. */
     private boolean isLeased;
 
     private long removalsWhenLeased;
@@ -67,7 +68,7 @@ final class NoAckConsumer extends ConsumerService {
         hasMore = true;
     }
 
-    /** A position in the stream, and in the consumer's deliveries. */
+    /** A stream sequence and the matching consumer sequence. */
     private record Reach(long stream, long consumer) {}
 
     @Override
@@ -145,7 +146,8 @@ final class NoAckConsumer extends ConsumerService {
             pulls.endReached();
             return false;
         }
-        // Only now: a request whose client is away for a moment stays until there is something for it.
+        // Chosen only now, so that a request whose client is briefly disconnected stays until there is a message for
+        // it.
         PullRequest request = taker(view, nowNanos);
         if (push == null && request == null || isEarly(message, nowNanos)) {
             return false;
@@ -173,7 +175,7 @@ final class NoAckConsumer extends ConsumerService {
         sent(request, message.sequence(), consumerSequence, bytes, nowNanos);
         PushTarget target = push;
         if (target != null && isFull() && target.flowReply.isEmpty()) {
-            client.askFlowControl(target, scope.random()); // nothing more is sent before the client answers
+            client.askFlowControl(target, scope.random()); // nothing more is sent until the client responds
         }
         if (offersRuns && !scope.blocks().mayHoldPendingDeletes()) {
             serveRun(request, nowNanos);
@@ -182,8 +184,8 @@ final class NoAckConsumer extends ConsumerService {
     }
 
     /**
-     * Gives the messages that are at hand behind the one that has just left to the same client, as long as nothing has to be
-     * decided: the message that ends a request, or is followed by a request for flow control, is left to {@link #serveOne}.
+     * Sends the cached messages that follow the one just sent to the same client, as long as no decision is needed. A
+     * message that completes a request or triggers a flow control request is left to {@link #serveOne}.
      */
     private void serveRun(@Nullable PullRequest request, long nowNanos) {
         BlockSlice atHand = source.atHand();
@@ -203,7 +205,7 @@ final class NoAckConsumer extends ConsumerService {
         }
     }
 
-    /** Returns the bytes that have left. */
+    /** Returns the number of bytes sent. */
     private long sendRun(String to, @Nullable BlockSlice stretch, long maxBytes) {
         if (stretch == null) {
             return 0;
@@ -218,7 +220,7 @@ final class NoAckConsumer extends ConsumerService {
         return sent.takenBytes();
     }
 
-    // ---- lending
+    // ---- leases
 
     /** Delivers nothing until {@link #takeBack}. */
     void lease() {
@@ -226,7 +228,10 @@ final class NoAckConsumer extends ConsumerService {
         removalsWhenLeased = scope.blocks().removals().count();
     }
 
-    /** The borrower has given out so many messages, up to the stream's sequence {@code last}. */
+    /**
+     * Resumes after a lease, during which the leaseholder delivered this many messages, up to the stream sequence
+     * {@code last}.
+     */
     void takeBack(long delivered, long last, long nowNanos) {
         isLeased = false;
         hasMore = true;
@@ -297,7 +302,7 @@ final class NoAckConsumer extends ConsumerService {
     @Override
     void failed(Progress progress, boolean certainlyNot, LazyView view, long nowNanos) {
         inFlight--;
-        // Told again, a position changes nothing.
+        // Recording a position again is harmless.
         recordedStream = 0;
         recordedFloor = 0;
     }
@@ -305,7 +310,7 @@ final class NoAckConsumer extends ConsumerService {
     @Override
     ConsumerSnapshot given(ConsumerSnapshot recorded) {
         ConsumerPosition before = recorded.position();
-        // A purge may have moved the log's position on.
+        // A purge may have advanced the position in the log.
         long stream = Math.max(before.deliveredStream(), deliveredStream);
         Reach settled = hasFloor ? floor : new Reach(stream, consumerSequence);
         return recorded.at(new ConsumerPosition(

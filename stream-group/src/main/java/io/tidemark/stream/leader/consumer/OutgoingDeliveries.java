@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one consumer is about to deliver and the log hasn't recorded yet, in order: first it waits here, then it is on its way.
- * Bounded by number and by bytes, also together with all other consumers of the node.
+ * One consumer's planned deliveries that the log hasn't recorded yet, in order: first queued here, then in flight.
+ * Bounded by count and by bytes, and by a byte limit shared with all other consumers of the node.
  */
 final class OutgoingDeliveries {
     private static final int MAX = 2048;
     private static final long MAX_BYTES = 8 << 20;
-    /** Each consumer may hold this much, whatever the others do. */
+    /** Each consumer may hold this many bytes, regardless of the others. */
     private static final long MIN_BYTES = 16 << 10;
 
     private final ArrayDeque<Planned> waiting = new ArrayDeque<>();
@@ -30,9 +30,9 @@ final class OutgoingDeliveries {
         this.cache = cache;
     }
 
-    /** The consumer isn't served any more: nothing of it counts for the node. */
+    /** Releases this consumer's share of the node's limit, because it is no longer served. */
     void close() {
-        cache.lease(-bytes);
+        cache.reserve(-bytes);
         bytes = 0;
         isClosed = true;
     }
@@ -42,7 +42,7 @@ final class OutgoingDeliveries {
         count(element, 1);
     }
 
-    /** The log has recorded or refused it, or never will see it. */
+    /** Called when the log has recorded or rejected the element, or will never see it. */
     void left(Planned element) {
         count(element, -1);
     }
@@ -56,11 +56,11 @@ final class OutgoingDeliveries {
         if (element instanceof ToClient delivery && !isClosed) {
             long change = by * sizeOf(delivery.message());
             bytes += change;
-            cache.lease(change);
+            cache.reserve(change);
         }
     }
 
-    /** Takes the oldest ones along. */
+    /** Takes the oldest queued elements for a log entry. */
     List<Planned> take(int max) {
         List<Planned> taken = new ArrayList<>(Math.min(max, waiting.size()));
         while (taken.size() < max && !waiting.isEmpty()) {
@@ -69,17 +69,17 @@ final class OutgoingDeliveries {
         return taken;
     }
 
-    /** None waits. */
+    /** Whether nothing is queued. */
     boolean isEmpty() {
         return waiting.isEmpty();
     }
 
-    /** No more is to be added for now. */
+    /** Whether no more deliveries should be added for now. */
     boolean isFull() {
-        return deliveries >= MAX || bytes >= (cache.isLeasedOut() ? MIN_BYTES : MAX_BYTES);
+        return deliveries >= MAX || bytes >= (cache.isOverReserved() ? MIN_BYTES : MAX_BYTES);
     }
 
-    /** No delivery waits or is on its way. */
+    /** Whether no delivery is queued or in flight. */
     boolean isIdle() {
         return deliveries == 0;
     }

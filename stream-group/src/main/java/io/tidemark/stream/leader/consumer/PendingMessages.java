@@ -15,9 +15,12 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The delivered, unsettled messages of one consumer as its leader sees them: timers, and who is next in line again. */
+/**
+ * The leader's in-memory state of one consumer's delivered but unsettled messages: ack wait timers and the redelivery
+ * queue.
+ */
 final class PendingMessages {
-    /** So many timers are no reason to look for dead ones. */
+    /** Up to this many timers, dead ones aren't swept. */
     private static final int MIN_TIMERS = 256;
 
     private SequenceMap<Entry> entries = new SequenceMap<>();
@@ -26,13 +29,13 @@ final class PendingMessages {
     final SubjectQueues lines = new SubjectQueues();
     private Runnable show = () -> {};
 
-    /** Shows from now on which messages {@code holder} waits for. */
+    /** Registers the pending messages in {@code holders} under {@code holder}, from now on. */
     <T> void showIn(SequenceHolders<T> holders, T holder) {
         show = () -> entries.showIn(holders, holder);
         show.run();
     }
 
-    /** Takes back {@link #showIn}. */
+    /** Undoes {@link #showIn}. */
     void hide() {
         entries.hide();
     }
@@ -46,14 +49,14 @@ final class PendingMessages {
         return entries.get(sequence);
     }
 
-    /** A message that is about to be delivered for the first time. */
+    /** Adds a message that is about to be delivered for the first time. */
     Entry begin(long sequence) {
         Entry entry = new Entry(sequence, 0);
         entries.put(sequence, entry);
         return entry;
     }
 
-    /** A message that is left out for now, because an older one of its subject is pending. */
+    /** Adds a message that is skipped for now, because an older one on its subject is pending. */
     Entry passOver(long sequence, String subject) {
         Entry entry = begin(sequence);
         entry.isPassedOver = true;
@@ -61,7 +64,7 @@ final class PendingMessages {
         return entry;
     }
 
-    /** A message that was delivered under an earlier leader. */
+    /** Adds a message that was delivered under an earlier leader. */
     Entry restore(long sequence, int count) {
         Entry entry = new Entry(sequence, count);
         entries.put(sequence, entry);
@@ -69,10 +72,10 @@ final class PendingMessages {
     }
 
     /**
-     * Takes over what the log holds, in place of all that is here; the timers of deliveries that are known go on.
+     * Replaces all entries with those in the log; the timers of deliveries that are already known keep running.
      *
      * @param timeNanos since the epoch, by this leader's clock
-     * @param subjects of messages whose subjects' order is kept; null for others
+     * @param subjects returns a message's subject if per-subject order is kept, and null otherwise
      */
     void takeOver(
             List<PendingDelivery> held,
@@ -101,7 +104,7 @@ final class PendingMessages {
                 makeDue(entry);
             } else {
                 entry.handedOverAtNanos = nowNanos;
-                // The log's times: however far this clock is behind them, it waits no longer than was asked for.
+                // Uses the log's times, so that the wait is no longer than requested even if this clock lags them.
                 long waitNanos = delivery.dueAtNanos() > 0
                         ? delivery.dueAtNanos() - Math.max(timeNanos, delivery.changedAtNanos())
                         : ackWaitNanos(config, entry.count);
@@ -110,7 +113,7 @@ final class PendingMessages {
         }
     }
 
-    /** The first in line for redelivery; null where there is none. */
+    /** The head of the redelivery queue; null if it is empty. */
     @Nullable
     Entry nextDue() {
         while (!due.isEmpty()) {
@@ -123,12 +126,12 @@ final class PendingMessages {
         return null;
     }
 
-    /** How many wait for redelivery, at most. */
+    /** An upper bound on the number of messages that wait for redelivery. */
     int dueCount() {
         return nextDue() == null ? 0 : due.size();
     }
 
-    /** From now on the entry waits for the log. */
+    /** Marks the entry as waiting for the log. */
     void record(Entry entry) {
         if (entry == due.peekFirst()) {
             due.pollFirst();
@@ -146,19 +149,19 @@ final class PendingMessages {
         }
     }
 
-    /** The number of timers, with those of settled messages, which never outnumber the live ones by far. */
+    /** The number of timers, including those of settled messages, which never greatly outnumber the live ones. */
     int timerCount() {
         return timers.size();
     }
 
-    /** Puts it in line for redelivery, at once or once it is the first of its subject. */
+    /** Queues the entry for redelivery, at once or when it becomes the oldest of its subject. */
     void makeDue(Entry entry) {
         if (isDue(entry)) {
             due.addLast(entry);
         }
     }
 
-    /** As {@link #makeDue}, before all others. */
+    /** Like {@link #makeDue}, but at the head of the queue. */
     void makeDueFirst(Entry entry) {
         if (isDue(entry)) {
             due.addFirst(entry);
@@ -171,7 +174,7 @@ final class PendingMessages {
         return isFirst;
     }
 
-    /** Puts those in line whose time has come, in the order of their sequences. Returns false where there were none. */
+    /** Queues the entries whose timers have expired, in sequence order. Returns false if there were none. */
     boolean expire(long nowNanos) {
         List<Entry> expired = new ArrayList<>();
         for (Timer timer = timers.first(); timer != null && timer.atNanos() <= nowNanos; timer = timers.first()) {
@@ -199,7 +202,7 @@ final class PendingMessages {
         return entry.stage == Stage.DELIVERED && entry.deadlineNanos == timer.atNanos() && holds(entry);
     }
 
-    /** The message is settled; null where it wasn't pending. */
+    /** Removes a settled message. Returns null if it wasn't pending. */
     @Nullable
     Entry remove(long sequence) {
         Entry removed = entries.remove(sequence);
@@ -222,7 +225,9 @@ final class PendingMessages {
         }
     }
 
-    /** The messages were discarded for the stream's limits: those on their way to the log leave all the same. */
+    /**
+     * Removes messages that the stream's limits discarded. Deliveries of them that are being recorded are still sent.
+     */
     void discardRange(long first, long last) {
         for (Entry entry : entries.between(first, last)) {
             entry.isDiscarded = true;
@@ -230,7 +235,7 @@ final class PendingMessages {
         removeRange(first, last);
     }
 
-    /** True until the message is settled or gone. */
+    /** True until the message is settled or removed. */
     boolean holds(Entry entry) {
         return entries.get(entry.sequence) == entry;
     }
@@ -251,7 +256,7 @@ final class PendingMessages {
         return all;
     }
 
-    /** How long a delivery may stay unanswered. */
+    /** How long a delivery may stay unacked. */
     static long ackWaitNanos(ConsumerConfig config, int count) {
         List<Long> backoff = config.backoffNanos();
         return Durations.bounded(
@@ -260,15 +265,15 @@ final class PendingMessages {
                         : backoff.get(Math.min(Math.max(count, 1), backoff.size()) - 1));
     }
 
-    /** Where a pending message is. */
+    /** The state of a pending message. */
     enum Stage {
-        /** Waits for an entry of the log: neither timed nor in line. */
+        /** Waiting for a log entry: it has no timer and isn't queued. */
         RECORDING,
-        /** Recorded, and not asked for yet. */
+        /** Prefetched: recorded, but not requested yet. */
         PREPARED,
-        /** Handed over, or held back by a nak: its timer runs. */
+        /** Sent, or delayed by a nak: its timer is running. */
         DELIVERED,
-        /** In line for redelivery. */
+        /** Queued for redelivery. */
         DUE,
         /** Waits until all older messages of its subject are settled. */
         BEHIND
@@ -277,20 +282,20 @@ final class PendingMessages {
     /** One pending message. */
     static final class Entry {
         final long sequence;
-        /** Recorded deliveries. */
+        /** The number of recorded deliveries. */
         int count;
 
-        /** An ack of it is on its way to the log: it isn't delivered again. */
+        /** An ack for it is in flight to the log, so it isn't redelivered. */
         boolean isSettling;
 
-        /** The message went for the stream's limits: nothing of it is pending, and no ack is waited for. */
+        /** The stream's limits discarded the message, so it is no longer pending and no ack is expected. */
         boolean isDiscarded;
 
-        /** Known where the consumer keeps the order of subjects. */
+        /** Set only if the consumer keeps per-subject order. */
         @Nullable
         String subject;
 
-        /** It was left out for an older message of its subject, and never delivered since. */
+        /** It was skipped because of an older message on its subject, and hasn't been delivered since. */
         boolean isPassedOver;
 
         Stage stage = Stage.RECORDING;
@@ -302,7 +307,7 @@ final class PendingMessages {
             this.count = count;
         }
 
-        /** {@code maxDeliver}: how often a message may be delivered; not positive: without a bound. */
+        /** Whether the message has been delivered {@code maxDeliver} times; a value below 1 means unlimited. */
         boolean isSpent(int maxDeliver) {
             return maxDeliver > 0 && count >= maxDeliver;
         }
@@ -310,7 +315,7 @@ final class PendingMessages {
 
     private record Timer(long atNanos, Entry entry) {}
 
-    /** Most deadlines come in order, one ack wait after the other. */
+    /** A timer queue optimised for deadlines that are added in order, as most ack waits are. */
     private static final class Timers {
         private final ArrayDeque<Timer> inOrder = new ArrayDeque<>();
         private final PriorityQueue<Timer> others = new PriorityQueue<>(Comparator.comparingLong(Timer::atNanos));

@@ -9,25 +9,26 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * First deliveries that are recorded before a pull asks for them. Where one pull follows another, the log is then neither in
- * their way nor asked for an entry by each. There are as many as were taken or removed within the last moments; what nobody asks
- * for is withdrawn after as long. If the leader dies before that, they count as delivered: they come again after the ack wait.
+ * First deliveries that are recorded before a pull requests them, so that back-to-back pulls neither wait for a commit
+ * nor need a log entry each. The number prefetched equals the number taken or removed in a recent time window;
+ * deliveries that aren't requested within one window are withdrawn. If the leader crashes before that, they count as
+ * delivered and are redelivered after the ack wait.
  */
 final class PrefetchedDeliveries {
-    /** The moments last so long, or two of the client's pauses. */
+    /** The window is this long, or twice the client's pause between pulls if that is longer. */
     private static final long MIN_WINDOW_NANOS = 20_000_000L;
 
-    /** Beside a longer pause between a delivery and the next pull, the wait for a commit counts for little. */
+    /** If the pause between a delivery and the next pull is longer than this, the commit latency hardly matters. */
     private static final long MAX_PAUSE_NANOS = 50_000_000L;
 
     private static final int MAX = 400;
-    /** Pulls in a row, each this soon after a delivery, that promise another one. */
+    /** After this many consecutive pulls that each quickly followed a delivery, another one is expected. */
     private static final int QUICK_PULLS = 2;
 
     private final ArrayDeque<ToClient> ready = new ArrayDeque<>();
     private int recording;
 
-    /** Those that have come to nothing since they were last counted. */
+    /** Prefetched deliveries that were lost since they were last counted. */
     private int lost;
 
     private boolean isUnwanted;
@@ -43,7 +44,7 @@ final class PrefetchedDeliveries {
     private int goneInWindow;
     private int goneBefore;
 
-    // ---- how many
+    // ---- sizing
 
     void pulled(long nowNanos) {
         long pauseNanos = nowNanos - givenAtNanos;
@@ -51,7 +52,7 @@ final class PrefetchedDeliveries {
         windowNanos = quickPulls == 0 ? MIN_WINDOW_NANOS : Math.max(MIN_WINDOW_NANOS, 2 * pauseNanos);
     }
 
-    /** A request was given a message, for the first time or again. */
+    /** Called when a message was delivered or redelivered to a request. */
     void gave(long streamSequence, long consumerSequence, long nowNanos) {
         givenStream = Math.max(givenStream, streamSequence);
         givenConsumer = consumerSequence;
@@ -69,8 +70,8 @@ final class PrefetchedDeliveries {
     }
 
     /**
-     * How many more to prepare. Where the stream removes them, they are filled up sooner; but not while a pull waits, which would
-     * get nothing as long as each one went before it was recorded.
+     * How many more to prefetch. If the stream is removing prefetched messages, the buffer is refilled sooner, but not
+     * while a pull is waiting: that pull would starve as long as each message is removed before it is recorded.
      */
     int missing(boolean isAwaited, long nowNanos) {
         if (lost > 0) {
@@ -89,7 +90,7 @@ final class PrefetchedDeliveries {
         return size() > target / (isLosing ? 2 : 4) ? 0 : target - size();
     }
 
-    // ---- their way
+    // ---- life cycle
 
     void planned() {
         recording++;
@@ -105,13 +106,13 @@ final class PrefetchedDeliveries {
         lost++;
     }
 
-    /** Null where none is recorded yet. */
+    /** Null if none is recorded yet. */
     @Nullable
     ToClient first() {
         return ready.peekFirst();
     }
 
-    /** The sequences of those that are recorded, ascending. */
+    /** The sequences of the recorded ones, ascending. */
     long[] sequences() {
         return ready.stream()
                 .mapToLong(each -> each.delivery().streamSequence())
@@ -132,7 +133,7 @@ final class PrefetchedDeliveries {
         lost += before - ready.size();
     }
 
-    /** Removes the deliveries whose sequence doesn't pass. */
+    /** Removes the deliveries whose sequence fails the predicate. */
     void retain(LongPredicate isLeft) {
         for (Iterator<ToClient> each = ready.iterator(); each.hasNext(); ) {
             if (!isLeft.test(each.next().delivery().streamSequence())) {
@@ -141,24 +142,24 @@ final class PrefetchedDeliveries {
         }
     }
 
-    // ---- their end
+    // ---- withdrawal
 
-    /** They are to be withdrawn, whoever asks for them. */
+    /** Marks them for withdrawal, even if a pull requests them. */
     void unwanted() {
         isUnwanted = !isEmpty();
     }
 
-    /** True where they are to go before anything else is given. */
+    /** True if they must be withdrawn before anything else is delivered. */
     boolean isUnwanted() {
         return isUnwanted && !isEmpty();
     }
 
-    /** When nobody has asked for them for long enough. */
+    /** When they are withdrawn if no pull requests them. */
     long withdrawAtNanos() {
         return ready.isEmpty() || recording > 0 ? Long.MAX_VALUE : givenAtNanos + windowNanos;
     }
 
-    /** Nothing is prepared; this was given last. */
+    /** Clears all prefetched deliveries and sets the sequences of the last real delivery. */
     void reset(long streamSequence, long consumerSequence) {
         ready.clear();
         recording = 0;
@@ -173,17 +174,17 @@ final class PrefetchedDeliveries {
         return size() == 0;
     }
 
-    /** Recorded or on their way to the log. */
+    /** The number that are recorded or in flight to the log. */
     int size() {
         return ready.size() + recording;
     }
 
-    /** The highest stream sequence that somebody was given. */
+    /** The highest stream sequence that was delivered to a client. */
     long givenStream() {
         return givenStream;
     }
 
-    /** The last consumer sequence that somebody was given. */
+    /** The last consumer sequence that was delivered to a client. */
     long givenConsumer() {
         return givenConsumer;
     }

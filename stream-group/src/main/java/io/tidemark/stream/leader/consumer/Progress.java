@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer's share of a progress command, with what is to be done once it is recorded.
+ * One consumer's part of a progress command, with the actions to take once it is recorded.
  *
  * @param resets as in {@link ConsumerProgress}
  */
@@ -40,21 +40,21 @@ record Progress(ConsumerService consumer, List<Settling> settlements, List<Plann
     }
 
     /**
-     * A settlement on its way to the log.
+     * A settlement that is waiting to be recorded.
      *
-     * @param reply who is told of the commit; empty for nobody
+     * @param reply the subject that gets a confirmation after the commit; empty for none
      */
     record Settling(Settlement settlement, String reply) {}
 
-    /** What the log is to record of a consumer's deliveries. */
+    /** A change to a consumer's deliveries that the log is to record. */
     sealed interface Planned {
         Delivery delivery();
     }
 
     /**
-     * A message on its way to the log, then to a client.
+     * A delivery that is recorded first and then sent to a client.
      *
-     * @param request null for push, and where no pull has asked for it yet
+     * @param request null for push consumers and for prefetched deliveries
      */
     record ToClient(
             Delivery delivery,
@@ -68,9 +68,9 @@ record Progress(ConsumerService consumer, List<Settling> settlements, List<Plann
     /** A message that isn't delivered yet, though later ones are. */
     record PassedOver(Delivery delivery, PendingMessages.Entry entry) implements Planned {}
 
-    /** Cancels the deliveries that were recorded behind this one and never left. */
+    /** Cancels the deliveries that were recorded after this one and never sent. */
     record Withdrawal(Delivery delivery) implements Planned {}
 
-    /** How far a consumer without acks has got. */
+    /** The position of a consumer without acks. */
     record Reached(Delivery delivery) implements Planned {}
 }

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Has the log record what a stream's consumers have delivered and settled, many in one entry. Owned by the leader's thread. */
+/**
+ * Records the deliveries and settlements of a stream's consumers in the log, batching many into one entry. Owned by the
+ * leader's thread.
+ */
 public final class ProgressLog {
     private static final int MAX_IN_FLIGHT = 4;
     private static final int MAX_PER_COMMAND = 2048;
-    /** A dead letter is copied in apply, and may be large: it counts as so many acks. */
+    /** A dead letter is copied during apply and may be large, so it counts as this many acks. */
     private static final int LETTER_WEIGHT = 128;
 
     private static final long RETRY_NANOS = 100_000_000L;
@@ -25,7 +28,7 @@ public final class ProgressLog {
     private final LeaderLog log;
     private final ServedConsumers consumers;
     private final LongSupplier nowNanos;
-    /** Run once nothing is on its way to the log. */
+    /** Callbacks to run once no proposal is in flight. */
     private final List<Runnable> waits = new ArrayList<>();
 
     private int inFlight;
@@ -39,7 +42,7 @@ public final class ProgressLog {
         this.nowNanos = nowNanos;
     }
 
-    /** Proposes what there is, unless the log has enough to do, or has failed just now. */
+    /** Proposes the outstanding progress, unless too many proposals are in flight or one has just failed. */
     public void record(List<ConsumerService> served, long now) {
         if (hasRoom() && now >= nextAtNanos) {
             propose(served, now, () -> {});
@@ -50,12 +53,12 @@ public final class ProgressLog {
         return inFlight < MAX_IN_FLIGHT;
     }
 
-    /** After a failure the log is left alone until then. */
+    /** After a failure, nothing is proposed until this time. */
     public long nextAtNanos() {
         return nextAtNanos;
     }
 
-    /** Returns false where there is nothing to record; otherwise what comes then runs after the outcome. */
+    /** Returns false if there is nothing to record; otherwise {@code then} runs after the outcome is known. */
     public boolean propose(Collection<ConsumerService> services, long now, Runnable then) {
         List<Progress> progresses = new ArrayList<>();
         int room = MAX_PER_COMMAND;
@@ -105,12 +108,12 @@ public final class ProgressLog {
         }
     }
 
-    /** Nothing is on its way to the log. */
+    /** Whether no proposal is in flight. */
     public boolean isIdle() {
         return inFlight == 0;
     }
 
-    /** Runs {@code then} once that is so. */
+    /** Runs {@code then} once no proposal is in flight. */
     public void whenIdle(Runnable then) {
         waits.add(then);
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/** Some ascending sequences that are taken from the front, and of which any may go before. */
+/** A list of ascending sequences that is consumed from the front; any element may be removed before its turn. */
 final class SequenceList {
     static final SequenceList EMPTY = new SequenceList(new long[0]);
 
@@ -24,12 +24,12 @@ final class SequenceList {
                 .toArray());
     }
 
-    /** True where nothing is left to take. */
+    /** True if nothing is left to take. */
     boolean isEmpty() {
         return next == sequences.length;
     }
 
-    /** Moves the next ones behind those in {@code runs}, at most {@code max}. */
+    /** Moves at most {@code max} of the next sequences to the end of {@code runs}. */
     void moveTo(SequenceRuns runs, int max) {
         for (int moved = 0; moved < max && next < sequences.length; next++) {
             if (!gone.get(next)) {
@@ -39,7 +39,7 @@ final class SequenceList {
         }
     }
 
-    /** How many there are from a sequence on, taken or not. */
+    /** The number of sequences at or above {@code sequence}, taken or not. */
     int countFrom(long sequence) {
         int index = indexOf(sequence);
         return sequences.length - index - gone.get(index, sequences.length).cardinality();

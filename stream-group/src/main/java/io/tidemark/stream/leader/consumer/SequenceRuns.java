@@ -2,11 +2,11 @@ package io.tidemark.stream.leader.consumer;
 
 import java.util.ArrayDeque;
 
-/** Ascending sequences, first in, first out. Neighbours take no more room than one. */
+/** A FIFO queue of ascending sequences, stored as runs, so that consecutive sequences take no more memory than one. */
 final class SequenceRuns {
     private final ArrayDeque<Run> runs = new ArrayDeque<>();
 
-    /** Adds those from {@code first} to {@code last}, which are above all that are there. */
+    /** Appends {@code first} to {@code last}, which must be above all queued sequences. */
     void add(long first, long last) {
         Run before = runs.peekLast();
         if (before != null && before.last + 1 == first) {
@@ -16,7 +16,7 @@ final class SequenceRuns {
         }
     }
 
-    /** Adds one that is below all that are there. */
+    /** Prepends a sequence, which must be below all queued ones. */
     void addFirst(long sequence) {
         Run next = runs.peekFirst();
         if (next != null && next.first - 1 == sequence) {
@@ -30,7 +30,7 @@ final class SequenceRuns {
         return runs.isEmpty();
     }
 
-    /** What they take: the number of their runs. */
+    /** The number of runs, as a measure of memory use. */
     int size() {
         return runs.size();
     }
@@ -39,12 +39,12 @@ final class SequenceRuns {
         return runs.getFirst().first;
     }
 
-    /** How many are there from the first one on without a gap. */
+    /** The number of consecutive sequences at the head. */
     long firstRunLength() {
         return runs.getFirst().last - runs.getFirst().first + 1;
     }
 
-    /** Removes so many, at most {@link #firstRunLength}. */
+    /** Removes {@code count} sequences, at most {@link #firstRunLength}. */
     void removeFirst(int count) {
         Run run = runs.getFirst();
         run.first += count;

@@ -19,23 +19,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream's consumers on its leader: which of them a message, a removal or a deadline is for, and who is to be served next.
- * What happens to a message costs as much as it has takers, however many consumers there are. Owned by the leader's thread.
+ * The consumers on a stream's leader. Finds those that a message, a removal or a deadline affects, and schedules which
+ * to serve next. The cost per message depends on the number of matching consumers, not on the total. Owned by the
+ * leader's thread.
  */
 public final class ServedConsumers {
     private final TreeMap<String, ConsumerService> byId = new TreeMap<>();
     private final Map<String, ConsumerService> byName = new HashMap<>();
-    /** By what they want. */
+    /** Indexed by subject filter. */
     private final FilterTree<ConsumerService> interest = new FilterTree<>();
 
     private final LinkedHashSet<ConsumerService> ready = new LinkedHashSet<>();
     private final PriorityQueue<Deadline> deadlines = new PriorityQueue<>(Comparator.comparingLong(Deadline::atNanos));
-    /** By the messages that they wait for. */
+    /** Indexed by their pending messages. */
     private final SequenceHolders<ConsumerService> waiting = new SequenceHolders<>();
-    /** The consumers that have to know of every removal; the others look when they count. */
+    /** The consumers that must be notified of every removal; the others check for removals when they count. */
     private final LinkedHashSet<ConsumerService> attentive = new LinkedHashSet<>();
 
-    /** Those that had a taker when they were last served. */
+    /** The consumers that had a waiting client when they were last served. */
     private final Set<ConsumerService> awaited = new HashSet<>();
 
     private record Deadline(long atNanos, ConsumerService consumer) {}
@@ -48,7 +49,7 @@ public final class ServedConsumers {
         return byId.values();
     }
 
-    /** The consumers that have to know of every removal, among them all with acks that the log doesn't have yet. */
+    /** The consumers that must be notified of every removal, including all with acks that aren't in the log yet. */
     public Collection<ConsumerService> attentive() {
         return attentive;
     }
@@ -61,7 +62,7 @@ public final class ServedConsumers {
         return byName.get(name);
     }
 
-    /** A new one, or one whose filter has changed after {@link #forgetFilter}. */
+    /** Adds a new consumer, or one whose filter has changed after {@link #forgetFilter}. */
     public void put(ConsumerService service) {
         byId.put(service.id(), service);
         byName.put(service.config().name(), service);
@@ -71,7 +72,7 @@ public final class ServedConsumers {
         ready.add(service);
     }
 
-    /** Its filter is about to change. */
+    /** Must be called before the consumer's filter changes. */
     public void forgetFilter(ConsumerService service) {
         interest.remove(service.filter(), service);
     }
@@ -89,9 +90,9 @@ public final class ServedConsumers {
         return service;
     }
 
-    // ---- what happens to messages
+    // ---- message events
 
-    /** {@code last} is the last sequence of what arrived. */
+    /** {@code last} is the last sequence of the new messages. */
     public void arrived(MessagesArrived arrived, long last) {
         for (ConsumerService service : interest.all()) {
             offer(service, arrived.firstSequence(), last);
@@ -101,7 +102,7 @@ public final class ServedConsumers {
         }
     }
 
-    /** Tells each consumer with a filter of the messages that pass it, and no other. */
+    /** Notifies each filtered consumer of the matching messages only. */
     private void offer(MessagesArrived arrived) {
         Map<Bytes, Set<ConsumerService>> known = new HashMap<>();
         MessageBlock.Walk walk = arrived.block().walk();
@@ -130,7 +131,7 @@ public final class ServedConsumers {
         }
     }
 
-    // ---- whose turn it is
+    // ---- scheduling
 
     public void ready(ConsumerService service) {
         if (byId.get(service.id()) == service) {
@@ -150,11 +151,11 @@ public final class ServedConsumers {
         return taken;
     }
 
-    /** Asks the consumers that were served when to serve them again. */
+    /** Schedules the next turn of each consumer that was just served. */
     public void served(List<ConsumerService> served, long nowNanos) {
         for (ConsumerService service : served) {
             long deadline = service.nextDeadlineNanos();
-            // What had no room in the entry, or had to wait for one, comes with the next.
+            // Progress that didn't fit in the entry, or had to wait for one, goes into the next.
             if (deadline == Long.MIN_VALUE || service.hasProgress(nowNanos)) {
                 ready.add(service);
             }
@@ -175,19 +176,19 @@ public final class ServedConsumers {
         }
     }
 
-    /** False where no message that arrives has a taker, until one of them is ready again. */
+    /** False if no client is waiting for new messages, until a consumer becomes ready again. */
     public boolean awaitMessages() {
         return !awaited.isEmpty() || !ready.isEmpty();
     }
 
-    /** Makes those ready whose deadline has come. */
+    /** Marks the consumers whose deadline has passed as ready. */
     public void tick(long nowNanos) {
         while (!deadlines.isEmpty() && deadlines.peek().atNanos() <= nowNanos) {
             ready(deadlines.poll().consumer());
         }
     }
 
-    /** Deadlines that moved leave old ones behind: too many of them are made anew. */
+    /** Moved deadlines leave stale entries behind; the queue is rebuilt when there are too many. */
     private void trimDeadlines() {
         if (deadlines.size() <= 64 + 8 * byId.size()) {
             return;

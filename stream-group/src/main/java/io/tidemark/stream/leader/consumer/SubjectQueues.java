@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pending messages in line by subject: only the oldest of each may be with a client. For consumers that keep the order of
- * subjects; of others it knows nothing.
+ * Pending messages queued by subject, for consumers that keep per-subject order: only the oldest of each subject may be
+ * delivered. Empty for other consumers.
  */
 final class SubjectQueues {
     private final Map<String, TreeMap<Long, Entry>> lines = new HashMap<>();
     private int neverDelivered;
 
-    /** True where an older message of the subject is pending. */
+    /** True if an older message on the subject is pending. */
     boolean isBusy(String subject) {
         return lines.containsKey(subject);
     }
@@ -26,13 +26,13 @@ final class SubjectQueues {
         neverDelivered += entry.isPassedOver ? 1 : 0;
     }
 
-    /** True where no older message of its subject is pending. */
+    /** True if no older message on the entry's subject is pending. */
     boolean isFirst(Entry entry) {
         TreeMap<Long, Entry> line = entry.subject == null ? null : lines.get(entry.subject);
         return line == null || line.firstKey() == entry.sequence;
     }
 
-    /** Returns who is first because of that, and has waited for it; null for nobody. */
+    /** Removes the entry. Returns the waiting entry that thereby becomes the first of its subject, or null. */
     @Nullable
     Entry leave(Entry entry) {
         TreeMap<Long, Entry> line = entry.subject == null ? null : lines.get(entry.subject);
@@ -50,13 +50,13 @@ final class SubjectQueues {
         return wasFirst && first.stage == Stage.BEHIND ? first : null;
     }
 
-    /** A client gets the message, or nobody ever will. */
+    /** Called when the message is delivered, or never will be. */
     void delivered(Entry entry) {
         neverDelivered -= entry.isPassedOver ? 1 : 0;
         entry.isPassedOver = false;
     }
 
-    /** How many were passed over and never delivered since. */
+    /** How many messages were skipped and haven't been delivered since. */
     int neverDelivered() {
         return neverDelivered;
     }

@@ -17,9 +17,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Frees the jobs of a work queue that their worker has acked and that were kept for a copy which is gone: it has their acks
- * recorded once more, a part with each entry. The log can't tell an acked job from one that a worker has skipped by another
- * filter or a reset, so only those go that this leader has seen it pass. Owned by the leader's thread.
+ * Frees work queue messages that their worker has acked but that were retained for a mirror or source whose consumer is
+ * now removed. It records their acks again, one batch per log entry. The log can't distinguish an acked message from
+ * one that a worker skipped through a filter change or a reset, so only messages that this leader saw the worker pass
+ * are freed. Owned by the leader's thread.
  */
 public final class WorkQueueCleanup {
     private static final int MAX_PER_COMMAND = 2048;
@@ -31,7 +32,7 @@ public final class WorkQueueCleanup {
     private boolean isProposing;
     private long nextAtNanos = Long.MIN_VALUE;
 
-    /** From a sequence on, a worker has skipped no message, as long as it has this filter and isn't reset again. */
+    /** A worker has skipped no message from this sequence on, as long as it has this filter and isn't reset again. */
     record Run(long from, SubjectFilter filter, long resets) {
         private boolean holdsFor(ConsumerSnapshot worker) {
             return worker.position().resets() == resets
@@ -42,7 +43,7 @@ public final class WorkQueueCleanup {
         }
     }
 
-    /** What is left to be looked at of one worker's jobs. */
+    /** The range of one worker's messages that is still to be checked. */
     private record Rest(String worker, Run run, long from, long last) {}
 
     public WorkQueueCleanup(int stream, LeaderLog log) {
@@ -50,7 +51,10 @@ public final class WorkQueueCleanup {
         this.log = log;
     }
 
-    /** A copy's consumer was removed from the work queue, which has these others. */
+    /**
+     * Called when the consumer of a mirror or source was removed from the work queue; {@code consumers} are the
+     * remaining ones.
+     */
     public void copyLeft(Collection<ConsumerService> consumers) {
         rests.clear();
         for (ConsumerService each : consumers) {

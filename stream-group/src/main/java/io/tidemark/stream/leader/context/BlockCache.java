@@ -9,21 +9,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks of messages that this node holds in memory, for its leaders and for those who read single messages, of all
- * streams together. Bounded by the bytes of their arrays: the block that was used longest ago goes first. Any thread.
+ * The node's LRU cache of message blocks, shared by all streams and used by leaders and by single-message reads.
+ * Bounded by the size of the blocks' arrays. Thread-safe.
  */
 public final class BlockCache implements ReadBlocks {
-    /** Beside the array of a block. */
+    /** Overhead per entry, in addition to the block's array. */
     private static final int ENTRY_BYTES = 512;
 
     private static final int HEAP_SHARE = 8;
 
     private final long maxBytes;
-    /** Guards itself and {@code bytes}. In the order of their last use. */
+    /** Guards itself and {@code bytes}. In access order. */
     private final LinkedHashMap<Object, Held> blocks = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The size of the messages that consumers hold until the log has recorded their deliveries. */
-    private final AtomicLong leased = new AtomicLong();
+    private final AtomicLong reserved = new AtomicLong();
 
     private long bytes;
 
@@ -31,12 +31,12 @@ public final class BlockCache implements ReadBlocks {
         this.maxBytes = maxBytes;
     }
 
-    /** With an eighth of the memory that this process may use. */
+    /** Creates a cache of one eighth of the maximum heap. */
     public static BlockCache ofHeap() {
         return new BlockCache(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
 
-    /** What the held blocks take. */
+    /** The total size of the cached blocks. */
     public long bytes() {
         synchronized (blocks) {
             return bytes;
@@ -77,14 +77,14 @@ public final class BlockCache implements ReadBlocks {
         }
     }
 
-    /** Consumers hold so many bytes more, or fewer. */
-    public void lease(long change) {
-        leased.addAndGet(change);
+    /** Adjusts the number of bytes that consumers hold. */
+    public void reserve(long change) {
+        reserved.addAndGet(change);
     }
 
-    /** Whether consumers hold half as much as the cache may. */
-    public boolean isLeasedOut() {
-        return leased.get() > maxBytes / 2;
+    /** Whether consumers hold more than half of the cache's capacity. */
+    public boolean isOverReserved() {
+        return reserved.get() > maxBytes / 2;
     }
 
     void used(Held held) {
@@ -102,18 +102,18 @@ public final class BlockCache implements ReadBlocks {
         }
     }
 
-    /** A place in the cache. */
+    /** A cache entry. */
     static final class Held {
         private final long bytes;
         private volatile @Nullable MessageBlock block;
 
         private Held(MessageBlock block) {
             this.block = block;
-            // The whole array stays, however little of it is the block's, and the positions of its messages.
+            // The whole array is retained, however little of it the block uses, plus the offsets of its messages.
             bytes = block.bytes().array().length + 4L * block.count() + ENTRY_BYTES;
         }
 
-        /** Null once others needed the room. */
+        /** Null once the block has been evicted. */
         @Nullable
         MessageBlock block() {
             return block;

@@ -4,7 +4,7 @@ import io.tidemark.storage.View;
 import io.tidemark.stream.state.read.StreamReader;
 import org.jspecify.annotations.Nullable;
 
-/** One view for all that one run of the executor reads, opened when it is first needed. */
+/** One view shared by all reads of one executor run, opened on first use. */
 public final class LazyView implements AutoCloseable {
     private final LeaderLog log;
     private final int stream;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** The stream's log as its leader's services see it. */
 public interface LeaderLog {
     /**
-     * Proposes; commands are applied in the order of the calls. {@code then} gets the reply or the failure, on the
-     * executor that owns the caller, after the effects of the entry; never within this call.
+     * Proposes a command; commands are applied in call order. {@code then} receives the reply or the failure on the
+     * executor that owns the caller, after the entry's effects and never within this call.
      */
     void propose(StreamCommand command, BiConsumer<@Nullable StreamReply, @Nullable Throwable> then);
 
-    /** What is applied here. The caller closes it. */
+    /** A view of the locally applied state. The caller closes it. */
     View localView();
 }

@@ -6,7 +6,7 @@ import io.tidemark.stream.port.Outbox;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
-/** What a stream's consumers share on its leader. Another one is made where the config changes. */
+/** The context that a stream's consumers share on its leader. It is replaced when the stream's config changes. */
 public record LeaderScope(
         int stream,
         String account,
@@ -16,7 +16,7 @@ public record LeaderScope(
         StreamBlocks blocks,
         SplittableRandom random,
         LongSupplier epochNanos) {
-    /** Whether an ack makes room for a publish that is refused without. */
+    /** Whether an ack can make room for a publish that would otherwise be rejected. */
     public boolean makesRoomByAcks() {
         return retainsByAcks() && config.limits().discard() == StreamConfig.Discard.NEW;
     }
@@ -25,7 +25,7 @@ public record LeaderScope(
         return config.retention() != StreamConfig.Retention.LIMITS;
     }
 
-    /** What an advisory about the consumer names. */
+    /** The names for an advisory about this consumer. */
     public AdvisorySink.Subject about(ConsumerConfig consumer) {
         return new AdvisorySink.Subject(account, config.name(), consumer.name());
     }

@@ -4,17 +4,17 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 
 /**
- * Which messages went lately, for consumers that ask only when they count: up to which sequence something was removed since
- * they counted last. One thread.
+ * A summary of recent message removals, for consumers that check only when they count: it gives the highest sequence
+ * removed since their last count. Single-threaded.
  */
 public final class RecentRemovals {
-    /** Older ones are taken together with their successors. */
+    /** Beyond this many, the oldest removals are merged with their successors. */
     private static final int MAX_KEPT = 64;
 
     /** More than any stream holds; a purge may name far more sequences. */
     private static final long MAX_COUNTED = 1L << 40;
 
-    /** Later ones go to lower sequences: one that goes higher makes those before it superfluous. */
+    /** In descending order of sequence: a removal that reaches higher supersedes the earlier ones. */
     private final ArrayDeque<Removal> removals = new ArrayDeque<>();
 
     private long count;
@@ -36,17 +36,22 @@ public final class RecentRemovals {
         }
     }
 
-    /** How many there were. */
+    /** The total number of removals. */
     public long count() {
         return count;
     }
 
-    /** How many sequences they have covered; the difference of two answers bounds how many messages went between them. */
+    /**
+     * The total number of sequences that removals have covered. The difference between two readings is an upper bound
+     * on the messages removed between them.
+     */
     public long sequences() {
         return sequences;
     }
 
-    /** The highest sequence that was removed after the first {@code seen}, or a higher one; 0 where none was. */
+    /**
+     * An upper bound on the highest sequence removed after the first {@code seen} removals; 0 if there were no more.
+     */
     public long lastSince(long seen) {
         long last = 0;
         Iterator<Removal> latest = removals.descendingIterator();

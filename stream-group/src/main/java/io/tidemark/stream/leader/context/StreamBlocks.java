@@ -12,12 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a stream's messages for its consumers: in the blocks that are in memory, or in the store, of which a block is read
- * once for all messages in it. What it holds belongs to the node's {@link BlockCache}, which may take it away at any time. A
- * block goes back sooner where nothing in it lives, or a lone reader has passed it: neither should push out what others need.
+ * Finds a stream's messages for its consumers, in cached blocks or in the store, from which a block is read once for
+ * all its messages. The blocks belong to the node's {@link BlockCache}, which may evict them at any time. A block is
+ * released early if all its messages are removed or its only reader has passed it, so that it doesn't evict blocks that
+ * are still needed.
  */
 public final class StreamBlocks {
-    /** Places of blocks that the cache took away are dropped once there are so many. */
+    /** The entries of evicted blocks are swept once the map has this many entries. */
     private static final int MIN_SWEPT = 256;
 
     private final BlockCache cache;
@@ -28,7 +29,7 @@ public final class StreamBlocks {
     private boolean mayAwaitRepair = true;
     private long last;
 
-    /** No message is before it. */
+    /** No message has a lower sequence. */
     private long first;
 
     private int sweptAbove = MIN_SWEPT;
@@ -43,7 +44,7 @@ public final class StreamBlocks {
         return last;
     }
 
-    /** Returns false where the block was known before. */
+    /** Returns false if the block was already known. */
     public boolean arrived(MessagesArrived arrived, boolean isRead) {
         long from = arrived.firstSequence();
         if (from <= last) {
@@ -56,7 +57,7 @@ public final class StreamBlocks {
         return true;
     }
 
-    /** Takes the place of the blocks that it was merged from: a removal reaches only one block for each sequence. */
+    /** Replaces the blocks that this one was merged from, because a removal updates only one block per sequence. */
     private void hold(Block block) {
         Map.Entry<Long, Block> before = blocks.floorEntry(block.first);
         long from = before != null && before.getValue().holds(block.first) ? before.getKey() : block.first;
@@ -71,24 +72,24 @@ public final class StreamBlocks {
         }
     }
 
-    /** A command has left something to later ones. */
+    /** Called when a command has left part of its work to later commands. */
     public void unfinished() {
         mayHoldPendingDeletes = true;
     }
 
-    /** False where {@link #holdsPendingDeletes} is known to be. */
+    /** False if {@link #holdsPendingDeletes} is known to be false. */
     public boolean mayHoldPendingDeletes() {
         return mayHoldPendingDeletes;
     }
 
-    /** Whether some messages are still found although they are removed for clients. */
+    /** Whether some messages are still stored although they are deleted as far as clients are concerned. */
     public boolean holdsPendingDeletes(LazyView view) {
         mayHoldPendingDeletes =
                 mayHoldPendingDeletes && !view.reader().pendingDeletes().isEmpty();
         return mayHoldPendingDeletes;
     }
 
-    /** Whether messages can't be read in order yet. */
+    /** Whether messages can't be read in order until a repair has finished. */
     public boolean awaitsRepair(LazyView view) {
         mayAwaitRepair = mayAwaitRepair && view.reader().awaitsRepair();
         return mayAwaitRepair;
@@ -119,7 +120,10 @@ public final class StreamBlocks {
         }
     }
 
-    /** A consumer has taken so many messages of the block that was used last, up to {@code sequence}. */
+    /**
+     * Notes that a consumer has taken {@code count} messages, up to {@code sequence}, from the most recently used
+     * block.
+     */
     public void taken(long sequence, int count) {
         Block block = recent;
         if (block != null && block.holds(sequence)) {
@@ -130,7 +134,10 @@ public final class StreamBlocks {
         }
     }
 
-    /** The messages from {@code sequence} on in the block that was used last; null where that doesn't have it. */
+    /**
+     * The messages from {@code sequence} on in the most recently used block; null if that block doesn't contain the
+     * sequence.
+     */
     public @Nullable BlockSlice atHand(long sequence) {
         Block block = recent;
         MessageBlock content = block != null && block.holds(sequence) && sequence >= first ? block.held.block() : null;
@@ -139,7 +146,7 @@ public final class StreamBlocks {
                 : BlockSlice.from(content, (int) (sequence - block.first), block.first, block.timeNanos, block.deleted);
     }
 
-    /** Null where the message isn't there (any more). */
+    /** Null if the message doesn't exist (any more). */
     public @Nullable StoredMessage find(long sequence, LazyView view) {
         Block block = holding(sequence);
         if (sequence < first || block != null && block.deleted.get((int) (sequence - block.first))) {
@@ -183,7 +190,7 @@ public final class StreamBlocks {
         return recent;
     }
 
-    /** Gives the blocks back: the leader reads no more. */
+    /** Releases all blocks when the leader stops reading. */
     public void release() {
         blocks.values().forEach(block -> cache.release(block.held));
         blocks.clear();
@@ -198,7 +205,10 @@ public final class StreamBlocks {
         private final BitSet deleted;
         private final BlockCache.Held held;
 
-        /** How many a lone reader has yet to take; below 1 for a block that stays behind its readers. */
+        /**
+         * How many messages a sole reader has yet to take; below 1 for a block that stays cached after it has been
+         * read.
+         */
         private long takenUntilPassed;
 
         private Block(long first, long timeNanos, BitSet deleted, BlockCache.Held held, long last) {

@@ -3,7 +3,7 @@ package io.tidemark.stream.leader.delivery;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 
-/** Words the subjects that ack one consumer's deliveries. One thread at a time. */
+/** Builds the ack subjects of one consumer's deliveries. One thread at a time. */
 final class AckSubjects {
     /** Five numbers and their dots are seldom longer. */
     private static final int NUMBERS_BYTES = 56;
@@ -12,12 +12,12 @@ final class AckSubjects {
     private final int prefixBytes;
     private final boolean isAscii;
 
-    /** The last message's time, and the same between dots: the messages of a block share it. */
+    /** The last message's timestamp, and its text between dots. Cached because the messages of a block share it. */
     private long timeNanos;
 
     private Bytes time = Bytes.utf8(".0.");
 
-    /** Where the last subject's two sequences end. */
+    /** The end offsets of the two sequences in the last subject. */
     private int streamEnd;
 
     private int consumerEnd;
@@ -29,15 +29,15 @@ final class AckSubjects {
         isAscii = prefix.isAscii();
     }
 
-    /** Whether the subjects are on a connection what they are in UTF-8. */
+    /** Whether the subjects are ASCII, so that their wire form equals their UTF-8 form. */
     boolean isAscii() {
         return isAscii;
     }
 
     /**
-     * The subject in UTF-8, until the next call overwrites it.
+     * The subject in UTF-8, valid until the next call overwrites it.
      *
-     * @param count which delivery of the message it is, from 1
+     * @param count the message's delivery count, from 1
      * @param left how many messages the consumer has yet to deliver
      */
     Bytes bytes(int count, long streamSequence, long consumerSequence, long storedAtNanos, long left) {
@@ -54,7 +54,10 @@ final class AckSubjects {
         return subject.bytes(time).decimal(Math.max(0, left)).toBytes();
     }
 
-    /** As {@link #bytes}, for the first delivery of the message behind the last call's. Mostly three digits change. */
+    /**
+     * Like {@link #bytes}, for the first delivery of the message that follows the previous call's. Usually only three
+     * digits change.
+     */
     Bytes following(long streamSequence, long consumerSequence, long storedAtNanos, long left) {
         byte[] text = subject.array();
         int leftEnd = subject.size();

@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a consumer's messages look to its clients, and their way to them: the ack subject of each, the headers, the requests for
- * flow control. Another one is made where the consumer's or the stream's config changes.
+ * Formats a consumer's messages and sends them to its clients: ack subjects, headers and flow control requests. It is
+ * replaced when the consumer's or the stream's config changes.
  */
 public final class ClientMessages {
     private final Outbox outbox;
@@ -31,7 +31,7 @@ public final class ClientMessages {
     /**
      * The subject that acks a delivery.
      *
-     * @param count which delivery of the message it is, from 1
+     * @param count the message's delivery count, from 1
      * @param left how many messages the consumer has yet to deliver
      */
     public String ackReply(StoredMessage message, int count, long consumerSequence, long left) {
@@ -39,13 +39,13 @@ public final class ClientMessages {
                 .utf8();
     }
 
-    /** What the delivery takes from a byte budget. */
+    /** The size of the delivery as counted against a byte budget. */
     public long bytesOf(StoredMessage message, String ackReply) {
         int payload = config.headersOnly() ? 0 : message.payload().size();
         return message.subject().length() + ackReply.length() + headers(message).size() + (long) payload;
     }
 
-    /** Returns false where nobody listens. */
+    /** Returns false if there is no subscriber. */
     public boolean deliver(PullRequest request, StoredMessage message, String ackReply) {
         Bytes headers = config.priority().policy() == PriorityPolicy.PINNED_CLIENT
                 ? StatusHeaders.withPinId(headers(message), request.pinId)
@@ -53,26 +53,26 @@ public final class ClientMessages {
         return deliver(request.reply, null, message, ackReply, headers);
     }
 
-    /** Returns false where nobody listens. */
+    /** Returns false if there is no subscriber. */
     public boolean deliver(PushTarget target, StoredMessage message, String ackReply) {
         return deliver(target.subject, target.group, message, ackReply, headers(message));
     }
 
-    /** For a consumer without a priority policy. Returns false where nobody listens. */
+    /** For a consumer without a priority policy. Returns false if there is no subscriber. */
     boolean deliver(String reply, StoredMessage message, String ackReply) {
         return deliver(reply, null, message, ackReply, headers(message));
     }
 
-    /** Whether the consumer's messages go to its clients as they are stored, so that they can leave in runs. */
+    /** Whether the consumer's messages are delivered exactly as stored, so that they can be sent in runs. */
     public boolean takesRuns() {
         return acks.isAscii() && !config.headersOnly() && config.priority().policy() == PriorityPolicy.NONE;
     }
 
     /**
-     * Delivers the first messages of the stretch for the first time, as many as the outbox passes on at once; perhaps none.
+     * Makes first deliveries from the start of the slice, as many as the outbox takes at once, which may be none.
      *
-     * @param consumerSequence of the delivery before them
-     * @param pending how many messages the consumer has yet to deliver, with them
+     * @param consumerSequence the consumer sequence of the preceding delivery
+     * @param pending how many messages the consumer has yet to deliver, including these
      */
     public DeliveryRun deliver(String to, BlockSlice stretch, long consumerSequence, long pending, long maxBytes) {
         DeliveryRun run = new DeliveryRun(stretch, acks, consumerSequence, pending, maxBytes);
@@ -96,7 +96,7 @@ public final class ClientMessages {
         sendPlain(target, "", StatusHeaders.idleHeartbeat(consumerSequence, streamSequence, target.flowReply));
     }
 
-    /** Asks the client to say that it has got all up to here. */
+    /** Sends a flow control request, which asks the client to confirm that it has received everything so far. */
     public void askFlowControl(PushTarget target, SplittableRandom random) {
         String reply = "$JS.FC." + streamName + "." + config.name() + "." + token(random);
         target.asked(reply);
@@ -111,7 +111,7 @@ public final class ClientMessages {
         outbox.deliver(account, target.subject, target.group, target.subject, reply, headers, Bytes.EMPTY);
     }
 
-    /** The answer to an ack whose client waits for one; {@code reply} is empty where it doesn't. */
+    /** Confirms an ack; {@code reply} is empty if the client doesn't wait for a confirmation. */
     public void confirm(String reply) {
         if (!reply.isEmpty()) {
             outbox.deliver(account, reply, null, reply, "", Bytes.EMPTY, Bytes.EMPTY);

@@ -6,11 +6,15 @@ import io.tidemark.stream.model.message.MessageRun;
 import io.tidemark.stream.state.read.BlockSlice;
 
 /**
- * The first deliveries of a stretch of messages, shown straight from their block. It ends before a message that would exceed its
- * bytes, or whose subject would have to be decoded. Nothing in it waits or reads: its taker may hold a lock.
+ * The first deliveries of a slice of messages, read directly from their block. The run stops before a message that
+ * would exceed its byte limit or whose subject would have to be decoded. It never blocks or does I/O, so the caller may
+ * hold a lock.
  */
 public final class DeliveryRun implements MessageRun {
-    /** A client is woken between runs, and works side by side with the leader. Larger messages aren't worth copying. */
+    /**
+     * Keeps runs short, so that the client is woken between them and works in parallel with the leader. Larger messages
+     * aren't worth copying.
+     */
     private static final int MAX_BYTES = 12 << 10;
 
     private final BlockSlice stretch;
@@ -29,8 +33,8 @@ public final class DeliveryRun implements MessageRun {
     private boolean isOver;
 
     /**
-     * @param consumerSequence of the delivery before the run
-     * @param pending how many messages the consumer has yet to deliver, with those of the run
+     * @param consumerSequence the consumer sequence of the delivery before the run
+     * @param pending how many messages the consumer has yet to deliver, including those of the run
      * @param maxBytes as {@link ClientMessages#bytesOf} counts them
      */
     DeliveryRun(BlockSlice stretch, AckSubjects acks, long consumerSequence, long pending, long maxBytes) {
@@ -95,7 +99,7 @@ public final class DeliveryRun implements MessageRun {
         return taken;
     }
 
-    /** What they take from a byte budget. */
+    /** The size of the delivered messages as counted against a byte budget. */
     @Override
     public long takenBytes() {
         return takenBytes;

@@ -1,8 +1,8 @@
 package io.tidemark.stream.leader.delivery;
 
 import io.tidemark.storage.View;
-import io.tidemark.stream.command.StreamRequest.GiveBack;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
+import io.tidemark.stream.command.StreamRequest.ReturnLease;
 import io.tidemark.stream.command.StreamResponse.Leased;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.message.StoredMessage;
@@ -16,24 +16,29 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that a follower serves for a moment, from one view of its own replica ({@code ConsumerLeases}). It does the plain case alone:
- * a pull that gets its messages at once. Whatever has to wait, to end with a status or to search is left to the leader. One thread
- * at a time; close it.
+ * A consumer that a follower serves during a short lease, from one view of its own replica (see {@code
+ * ConsumerLeases}). It handles only the simple case of a pull that can be filled at once. Pulls that need waiting, a
+ * status message or a search are left to the leader. One thread at a time; must be closed.
  */
 public final class LeasedConsumer implements AutoCloseable {
-    /** How long a loan is used, from when it was offered. Others' pulls, and questions about the consumer, wait that long. */
+    /**
+     * How long a lease is used, counted from its offer. Other clients' pulls and consumer info requests wait that long.
+     */
     public static final long SERVED_NANOS = 100_000_000L;
 
-    /** The last messages come from the leader, who alone knows exactly how many are left. */
+    /** The last messages come from the leader, because only the leader knows exactly how many are left. */
     public static final long LEFT_TO_LEADER = 1000;
 
     private static final int MIN_BATCH = 20;
     private static final int MAX_BATCH = 5000;
 
-    /** Behind so many messages that don't pass the filter, the leader's index finds the next one sooner. */
+    /** After this many messages that don't match the filter, the leader's index finds the next match faster. */
     private static final int MAX_PASSED_OVER = 4096;
 
-    /** The clock is read whenever so many bytes have been: reading may wait for the disk, and asking for each message costs. */
+    /**
+     * The clock is checked once per this many bytes read: reading may block on the disk, but checking for every message
+     * is too costly.
+     */
     private static final int BYTES_PER_LOOK = 16 << 10;
 
     private final int stream;
@@ -49,7 +54,7 @@ public final class LeasedConsumer implements AutoCloseable {
     private long last;
     private long bytesSinceLook;
 
-    /** @param isOver whether the loan's time has passed */
+    /** @param isOver whether the lease has expired */
     public LeasedConsumer(int stream, Leased leased, Outbox outbox, BooleanSupplier isOver) {
         this.isOver = isOver;
         this.stream = stream;
@@ -59,7 +64,7 @@ public final class LeasedConsumer implements AutoCloseable {
         client = new ClientMessages(outbox, leased.account(), leased.streamName(), leased.config());
     }
 
-    /** Whether a pull is one of the plain ones. */
+    /** Whether a pull is simple enough for a leaseholder to serve. */
     public static boolean takes(PullSpec spec, ConsumerConfig config) {
         return spec.batch() >= MIN_BATCH
                 && spec.batch() <= MAX_BATCH
@@ -68,7 +73,10 @@ public final class LeasedConsumer implements AutoCloseable {
                 && WaitingPulls.refusal(spec, config).isEmpty();
     }
 
-    /** Takes the view over. Nothing is served from a replica that holds messages which the leader has removed. */
+    /**
+     * Takes ownership of the view. Nothing is served from a replica that still holds messages which the leader has
+     * removed.
+     */
     public void readFrom(View replica) {
         view = replica;
         StreamReader reader = new StreamReader(replica, stream);
@@ -80,7 +88,10 @@ public final class LeasedConsumer implements AutoCloseable {
         }
     }
 
-    /** Gives the pull as many messages as it can. Where that isn't all, it must not be asked again. */
+    /**
+     * Delivers as many of the pull's messages as possible. After a pull that wasn't filled completely, this must not be
+     * called again.
+     */
     public void serve(String reply, PullSpec spec) {
         MessageCursor cursor = messages;
         long goal = delivered + spec.batch();
@@ -101,7 +112,7 @@ public final class LeasedConsumer implements AutoCloseable {
         }
     }
 
-    /** Gives out the messages that are at hand behind the one that has just left. */
+    /** Delivers the messages in the current block that follow the one just sent. */
     private void deliverRun(String reply, MessageCursor cursor, long maxMessages) {
         BlockSlice following = filter.isAll() && client.takesRuns() ? cursor.following() : null;
         BlockSlice stretch = following == null ? null : following.atMost(Math.min(maxMessages, leased.last() - last));
@@ -149,14 +160,14 @@ public final class LeasedConsumer implements AutoCloseable {
                 client.ackReply(message, 1, leased.consumerSequence() + number, leased.pending() - number));
     }
 
-    /** How many messages it has given out. */
+    /** How many messages were delivered under this lease. */
     public long delivered() {
         return delivered;
     }
 
-    /** What tells the leader where to go on. */
-    public GiveBack giveBack() {
-        return new GiveBack(stream, leased.config().name(), leased.lease(), delivered, last);
+    /** The request that returns the lease and tells the leader where to resume. */
+    public ReturnLease returnLease() {
+        return new ReturnLease(stream, leased.config().name(), leased.lease(), delivered, last);
     }
 
     @Override

@@ -5,8 +5,8 @@ import io.tidemark.stream.model.Durations;
 import java.util.SplittableRandom;
 
 /**
- * The one client that a consumer under the policy {@code pinned_client} serves. It has its pin from its first message on,
- * until it stays away for too long.
+ * The one client that a consumer with the priority policy {@code pinned_client} serves. The client is pinned from its
+ * first message until it stops pulling for longer than the timeout.
  */
 public final class PinnedClient {
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -16,7 +16,7 @@ public final class PinnedClient {
     private String group = "";
     private long expiresAtNanos = Long.MAX_VALUE;
 
-    /** No client is pinned. */
+    /** Whether no client is pinned. */
     public boolean isFree() {
         return pin.clientId().isEmpty();
     }
@@ -42,7 +42,7 @@ public final class PinnedClient {
         group = newGroup;
     }
 
-    /** Its client asked for messages. */
+    /** Restarts the timeout, because the pinned client has pulled. */
     public void used(long nowNanos, long timeoutNanos) {
         expiresAtNanos = nowNanos + Durations.bounded(timeoutNanos);
     }

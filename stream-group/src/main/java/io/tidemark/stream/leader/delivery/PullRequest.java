@@ -1,10 +1,10 @@
 package io.tidemark.stream.leader.delivery;
 
-import io.tidemark.stream.command.StreamRequest.Claim;
+import io.tidemark.stream.command.StreamRequest.PriorityFields;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.model.Durations;
 
-/** One waiting pull: what it may still get, and what is on its way to it. */
+/** One waiting pull request: its remaining message and byte budget, and the messages reserved for it. */
 public final class PullRequest {
     public final String reply;
     final boolean noWait;
@@ -12,24 +12,24 @@ public final class PullRequest {
     final long heartbeatNanos;
     public final boolean hasByteBudget;
     final boolean expires;
-    public final Claim claim;
-    /** It asked for one message by asking for no number. */
+    public final PriorityFields claim;
+    /** Whether the request gave no batch size, which means one message. */
     final boolean isUncounted;
 
-    /** The pin id of its client, which may get it with a message of this request; empty where it has none. */
+    /** The client's pin id, which may be assigned with a message for this request; empty if the client has none. */
     public String pinId;
 
     public int messagesLeft;
     public long bytesLeft;
     int planned;
-    /** Reserved and not handed over yet. */
+    /** The number of messages that are reserved but not sent yet. */
     int outstanding;
 
     long lastSentAtNanos;
-    /** When its reply was last seen to have a listener. */
-    public long desiredAtNanos;
+    /** When the reply subject was last seen to have a subscriber. */
+    public long interestSeenAtNanos;
 
-    /** The status that ends it once nothing is outstanding; empty where none is due. */
+    /** The status that terminates the request once nothing is outstanding; empty if none is due. */
     String ending = "";
 
     boolean endingShowsPending;
@@ -48,7 +48,7 @@ public final class PullRequest {
         messagesLeft = Math.max(1, spec.batch());
         bytesLeft = spec.maxBytes();
         lastSentAtNanos = nowNanos;
-        desiredAtNanos = Long.MIN_VALUE;
+        interestSeenAtNanos = Long.MIN_VALUE;
     }
 
     long nextDeadlineNanos() {
@@ -64,15 +64,15 @@ public final class PullRequest {
         bytesLeft -= hasByteBudget ? bytes : 0;
     }
 
-    /** So many messages have left for it, and it still wants more. */
+    /** Counts messages that were sent without completing the request. */
     public void served(int messages, long bytes) {
         messagesLeft -= messages;
         planned += messages;
         bytesLeft -= hasByteBudget ? bytes : 0;
     }
 
-    /** The reserved message doesn't come. */
-    void giveBack(long bytes) {
+    /** Cancels the reservation of a message that won't be sent. */
+    void returnLease(long bytes) {
         messagesLeft++;
         planned--;
         outstanding--;

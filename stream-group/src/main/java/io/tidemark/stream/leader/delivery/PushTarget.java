@@ -4,7 +4,7 @@ import io.tidemark.stream.model.Durations;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Where a push consumer's messages go, and how fast: interest, flow control window, rate, idle heartbeats. */
+/** A push consumer's destination and pacing: interest, flow control window, rate limit and idle heartbeats. */
 public final class PushTarget {
     private static final long MAX_WINDOW_BYTES = 32 << 20;
     private static final long FIRST_WINDOW_BYTES = MAX_WINDOW_BYTES / 16;
@@ -21,10 +21,7 @@ public final class PushTarget {
 
     public boolean isActive;
     public long lastSentAtNanos;
-    /**
-     * The reply subject of the flow control request that waits for its answer; empty where there is none. Heartbeats repeat
-     * it.
-     */
+    /** The reply subject of the unanswered flow control request; empty if there is none. Heartbeats repeat it. */
     public String flowReply = "";
 
     private long windowBytes = FIRST_WINDOW_BYTES;
@@ -46,12 +43,12 @@ public final class PushTarget {
         lastSentAtNanos = nowNanos;
     }
 
-    /** True where another message may be sent. */
+    /** True if another message may be sent. */
     public boolean isOpen() {
         return isActive && (!hasFlowControl || sentBytes + reservedBytes <= windowBytes);
     }
 
-    /** When the rate allows a message of this size: now or later. */
+    /** The earliest time at which the rate limit allows a message of this size. */
     public long allowedAtNanos(long bytes, long nowNanos) {
         if (bytesPerSecond == 0) {
             return nowNanos;
@@ -63,7 +60,7 @@ public final class PushTarget {
         return missing <= 0 ? nowNanos : nowNanos + (long) Math.ceil(missing * NANOS_PER_SECOND / bytesPerSecond);
     }
 
-    /** How many bytes may be sent before the rate, or flow control, has a word to say. */
+    /** How many bytes may be sent without checking the rate limit or flow control. */
     public long freeBytes() {
         if (bytesPerSecond > 0) {
             return 0;
@@ -81,7 +78,7 @@ public final class PushTarget {
         reservedBytes -= bytes;
     }
 
-    /** A reserved message was sent. Returns true where the client is to be asked for an answer. */
+    /** Counts a reserved message as sent. Returns true if a flow control request is due. */
     public boolean sent(long bytes, long nowNanos) {
         reservedBytes -= bytes;
         sentBytes += bytes;
@@ -94,7 +91,7 @@ public final class PushTarget {
         askedBytes = sentBytes;
     }
 
-    /** The client's answer. Returns false where it is stale. */
+    /** Handles the client's flow control response. Returns false if it is stale. */
     public boolean answered(String reply) {
         if (flowReply.isEmpty() || !flowReply.equals(reply)) {
             return false;
@@ -106,7 +103,7 @@ public final class PushTarget {
         return true;
     }
 
-    /** The subject has no listener any more: what was sent to it is forgotten. */
+    /** Resets flow control, because the subject has lost its last subscriber. */
     public void lost() {
         isActive = false;
         sentBytes = 0;

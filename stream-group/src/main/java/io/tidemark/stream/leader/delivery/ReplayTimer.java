@@ -2,13 +2,16 @@ package io.tidemark.stream.leader.delivery;
 
 import io.tidemark.stream.model.message.StoredMessage;
 
-/** Keeps the distances in time with which messages were stored, up to the last one when the consumer's leader began. */
+/**
+ * Implements {@code replay_policy: original}: reproduces the intervals at which messages were stored, up to the message
+ * that was last when this leader started the consumer.
+ */
 public final class ReplayTimer {
     private final long until;
     private long givenAtNanos;
     private long givenTimeNanos;
 
-    /** @param until the last sequence that is held back; 0: none is */
+    /** @param until the last sequence that is paced; 0 for none */
     public ReplayTimer(long until) {
         this.until = until;
     }
@@ -17,7 +20,7 @@ public final class ReplayTimer {
         return until > 0;
     }
 
-    /** When the message may leave: now, and it counts as given then; or later. */
+    /** When the message may be sent. If that is now, the message counts as delivered. */
     public long dueAtNanos(StoredMessage message, long nowNanos) {
         if (message.sequence() > until) {
             return nowNanos;

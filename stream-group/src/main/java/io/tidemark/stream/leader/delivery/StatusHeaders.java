@@ -3,7 +3,7 @@ package io.tidemark.stream.leader.delivery;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.HeaderBlock;
 
-/** The header blocks of what a consumer's leader sends beside messages. */
+/** The header blocks of a consumer's status messages, heartbeats and flow control requests. */
 public final class StatusHeaders {
     static final String BAD_REQUEST = "400 Bad Request - ";
     static final String HEARTBEAT_TOO_LARGE = "heartbeat value too large";
@@ -38,13 +38,13 @@ public final class StatusHeaders {
         return Bytes.utf8(LINE + status + END + END);
     }
 
-    /** With what the request would still have taken. */
+    /** A status with the request's remaining messages and bytes. */
     static Bytes withPending(String status, int messages, long bytes) {
         return Bytes.utf8(LINE + status + END + "Nats-Pending-Messages: " + messages + END + "Nats-Pending-Bytes: "
                 + bytes + END + END);
     }
 
-    /** {@code flowReply} is empty where no flow control request waits for its answer. */
+    /** {@code flowReply} is empty if no flow control request is unanswered. */
     static Bytes idleHeartbeat(long consumerSequence, long streamSequence, String flowReply) {
         String stalled = flowReply.isEmpty() ? "" : "Nats-Consumer-Stalled: " + flowReply + END;
         return Bytes.utf8(LINE + "100 Idle Heartbeat" + END + "Nats-Last-Consumer: " + consumerSequence + END
@@ -56,7 +56,7 @@ public final class StatusHeaders {
         return HeaderBlock.with(headers, "Nats-Msg-Size", Integer.toString(payloadBytes));
     }
 
-    /** The message's headers with the id under which its client is pinned; empty where it isn't. */
+    /** The message's headers plus the client's pin id, which is empty if the client isn't pinned. */
     static Bytes withPinId(Bytes headers, String pinId) {
         return HeaderBlock.with(headers, "Nats-Pin-Id", pinId);
     }

@@ -1,7 +1,7 @@
 package io.tidemark.stream.leader.delivery;
 
 import io.tidemark.storage.Bytes;
-import io.tidemark.stream.command.StreamRequest.Claim;
+import io.tidemark.stream.command.StreamRequest.PriorityFields;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.model.GoDuration;
 import io.tidemark.stream.model.config.ConsumerConfig;
@@ -13,14 +13,14 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pull requests of one consumer, served in turn. Statuses leave here, and never before the messages that are on their
- * way to the same request.
+ * The waiting pull requests of one consumer, served round-robin. This class sends their status messages, and never
+ * ahead of the messages that are reserved for the same request.
  */
 public final class WaitingPulls {
     private final Outbox outbox;
     private final String account;
     private final ArrayDeque<PullRequest> waiting = new ArrayDeque<>();
-    /** Answered in full or timed out, with messages on their way. */
+    /** Requests that are filled or timed out, but still have reserved messages to be sent. */
     private final ArrayDeque<PullRequest> ending = new ArrayDeque<>();
 
     /** Only under the policy {@code PINNED_CLIENT}. */
@@ -44,7 +44,7 @@ public final class WaitingPulls {
     }
 
     /**
-     * Parks a request, or answers at once why not. Returns true where it waits now.
+     * Queues a request, or rejects it at once with a status. Returns true if it was queued.
      *
      * @param available messages that could be delivered
      * @param ackPending messages that wait for an ack
@@ -82,7 +82,7 @@ public final class WaitingPulls {
             dropUninterested();
         }
         if (waiting.size() >= config.pull().maxWaiting() && config.pull().maxWaiting() > 0) {
-            // nats-server keeps quiet where the client would notice by its missing heartbeats.
+            // nats-server sends no status if the client will notice from the missing heartbeats.
             if (spec.idleHeartbeatNanos() == 0) {
                 send(reply, StatusHeaders.plain(StatusHeaders.MAX_WAITING));
             }
@@ -94,7 +94,7 @@ public final class WaitingPulls {
         return true;
     }
 
-    /** The status that a consumer with this config answers the request with; empty where it takes it. */
+    /** The status with which a consumer with this config rejects the request; empty if it is accepted. */
     static String refusal(PullSpec spec, ConsumerConfig config) {
         ConsumerConfig.PullLimits limits = config.pull();
         if (config.isPush()) {
@@ -121,7 +121,7 @@ public final class WaitingPulls {
         return refusal(spec.claim(), config.priority());
     }
 
-    private static String refusal(Claim claim, Priority priority) {
+    private static String refusal(PriorityFields claim, Priority priority) {
         if (claim.hasMinimums() && priority.policy() != PriorityPolicy.OVERFLOW) {
             return StatusHeaders.BAD_REQUEST + StatusHeaders.NOT_OVERFLOW;
         }
@@ -137,8 +137,8 @@ public final class WaitingPulls {
         return priority.groups().contains(claim.group()) ? "" : StatusHeaders.BAD_REQUEST + StatusHeaders.GROUP_INVALID;
     }
 
-    /** Whether the consumer's priority policy gives a message to whoever asks like that. */
-    private boolean isEligible(Claim claim, String pinId, long pending, long ackPending) {
+    /** Whether the consumer's priority policy allows a message for a request with this claim. */
+    private boolean isEligible(PriorityFields claim, String pinId, long pending, long ackPending) {
         return switch (config.priority().policy()) {
             case NONE, PRIORITIZED -> true;
             case OVERFLOW -> claim.isMet(pending, ackPending);
@@ -154,7 +154,7 @@ public final class WaitingPulls {
         return desired;
     }
 
-    /** How many requests wait whose reply somebody listens to. */
+    /** The number of waiting requests whose reply subject has a subscriber. */
     public int count() {
         int count = 0;
         for (PullRequest request : waiting) {
@@ -164,8 +164,8 @@ public final class WaitingPulls {
     }
 
     /**
-     * The next request that may get a message and that somebody still listens to; null where there is none. Looks for
-     * listeners once per {@code nowNanos}.
+     * The next request that is eligible for a message and still has a subscriber; null if there is none. Interest is
+     * checked once per value of {@code nowNanos}.
      *
      * @param pending messages that weren't delivered yet
      * @param ackPending messages that wait for an ack
@@ -177,8 +177,8 @@ public final class WaitingPulls {
     }
 
     /**
-     * Lets requests go ahead of those whose way is full. Returns false where the next message would take a full way all the same:
-     * a priority policy knows no turns.
+     * Moves requests on congested paths to the back of the queue. Returns false if the next message could still go to a
+     * congested path; under a priority policy, requests can't be reordered.
      */
     public boolean findRoom() {
         if (config.priority().policy() != PriorityPolicy.NONE) {
@@ -196,11 +196,11 @@ public final class WaitingPulls {
     private @Nullable PullRequest preferred(long pending, long ackPending, long nowNanos) {
         PullRequest best = null;
         for (PullRequest request : waiting.toArray(new PullRequest[0])) {
-            if (request.desiredAtNanos != nowNanos && !isWanted(request)) {
+            if (request.interestSeenAtNanos != nowNanos && !isWanted(request)) {
                 waiting.remove(request);
                 continue;
             }
-            request.desiredAtNanos = nowNanos;
+            request.interestSeenAtNanos = nowNanos;
             if (isOfFormerClient(request)) {
                 end(request, StatusHeaders.WRONG_PIN_ID, true);
             } else if (isEligible(request.claim, request.pinId, pending, ackPending) && isBefore(request, best)) {
@@ -221,16 +221,16 @@ public final class WaitingPulls {
                 || config.priority().policy() == PriorityPolicy.PRIORITIZED && rank(request.claim) < rank(best.claim);
     }
 
-    /** Requests that couldn't name a priority come last. */
-    private static int rank(Claim claim) {
+    /** Requests that couldn't specify a priority come last. */
+    private static int rank(PriorityFields claim) {
         return claim.isPlain() ? Integer.MAX_VALUE : claim.priority();
     }
 
     private @Nullable PullRequest first(long nowNanos) {
         while (!waiting.isEmpty()) {
             PullRequest request = waiting.peekFirst();
-            if (request.desiredAtNanos == nowNanos || isWanted(request)) {
-                request.desiredAtNanos = nowNanos;
+            if (request.interestSeenAtNanos == nowNanos || isWanted(request)) {
+                request.interestSeenAtNanos = nowNanos;
                 return request;
             }
             waiting.pollFirst();
@@ -238,7 +238,9 @@ public final class WaitingPulls {
         return null;
     }
 
-    /** The first request in line took a message: it goes to the end, or leaves where it has all it asked for. */
+    /**
+     * Reserves a message for the request, which moves to the back of the queue, or leaves the queue if it is filled.
+     */
     public void reserved(PullRequest request, long bytes) {
         request.reserve(bytes);
         waiting.remove(request);
@@ -252,7 +254,7 @@ public final class WaitingPulls {
         ending.addLast(request);
     }
 
-    /** Whether the request waits, and no other client does: then nobody can tell whether the requests take turns. */
+    /** Whether the request is waiting and no other client is, so that skipping the round-robin can't be observed. */
     public boolean isOnlyClient(PullRequest request) {
         for (PullRequest other : waiting) {
             if (!other.reply.equals(request.reply)) {
@@ -262,16 +264,16 @@ public final class WaitingPulls {
         return !request.isEnding;
     }
 
-    /** A reserved message left. */
+    /** Called when a reserved message was sent. */
     public void handedOver(PullRequest request, long nowNanos) {
         request.outstanding--;
         request.lastSentAtNanos = nowNanos;
         finish(request);
     }
 
-    /** A reserved message doesn't come: the request waits on, unless its time is over. */
+    /** Cancels a reservation; the request keeps waiting unless it has expired. */
     public void gaveBack(PullRequest request, long bytes) {
-        request.giveBack(bytes);
+        request.returnLease(bytes);
         boolean wasCompleted =
                 request.isEnding && (request.ending.isEmpty() || request.ending.equals(StatusHeaders.BATCH_COMPLETED));
         if (wasCompleted && ending.remove(request)) {
@@ -284,19 +286,19 @@ public final class WaitingPulls {
         }
     }
 
-    /** Forgets a request whose reply subject has no listener. */
+    /** Drops a request whose reply subject has no subscriber. */
     public void drop(PullRequest request) {
         waiting.remove(request);
         ending.remove(request);
         request.end("", false);
     }
 
-    /** The next message doesn't fit in what is left of the request's bytes. */
+    /** Terminates a request whose remaining bytes are too few for the next message. */
     public void endOversized(PullRequest request) {
         end(request, StatusHeaders.SIZE_EXCEEDS_MAX_BYTES, true);
     }
 
-    /** There is nothing to deliver: those that don't wait are answered. */
+    /** Answers the {@code no_wait} requests, because there is nothing to deliver. */
     public void endReached() {
         for (PullRequest request : waiting.toArray(new PullRequest[0])) {
             if (request.noWait && (!request.expires || request.planned > 0)) {
@@ -323,7 +325,7 @@ public final class WaitingPulls {
         }
     }
 
-    /** Times out requests and sends heartbeats. Returns true where a request waited until now. */
+    /** Times out requests and sends heartbeats. Returns true if a request was waiting until now. */
     public boolean tick(long nowNanos, long lastConsumerSequence, long lastStreamSequence) {
         if (nowNanos < nextDeadlineNanos) {
             return false;
@@ -348,7 +350,7 @@ public final class WaitingPulls {
         return nextDeadlineNanos;
     }
 
-    /** Ends all with a status, for no messages come any more. */
+    /** Terminates all requests with a status, because no more messages will be delivered. */
     public void endAll(String status, boolean showsPending) {
         for (PullRequest request : waiting) {
             send(

@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream's log lacks of what the meta group wants. */
+/** Computes the difference between a stream's log and the meta group's desired state. */
 final class DesiredStateDiff {
     private DesiredStateDiff() {}
 
     /**
-     * The commands that bring the log there; none where it is there.
+     * The commands that bring the log to the desired state; empty if it is already there.
      *
-     * @param known the consumers that the log held as wanted when they were compared last; null: they never were
+     * @param known the desired consumers that the log matched at the last comparison; null if there was none
      * @param proposed ids of the consumers that may have been put since
      */
     static List<StreamCommand> between(
@@ -65,7 +65,7 @@ final class DesiredStateDiff {
         return before != null && before.revision() == consumer.revision();
     }
 
-    /** True for an inactive one too, which somebody has asked for again. */
+    /** Also true for an inactive consumer that a client has created again. */
     private static boolean isMissing(@Nullable ConsumerSnapshot found, DesiredConsumer desired) {
         return found == null
                 || !found.config().equals(desired.config())

@@ -20,17 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a stream's log to what the meta group wants of the stream and its consumers: proposes the difference until there is
- * none. Owned by the leader's thread.
+ * Reconciles a stream's log with the meta group's desired state of the stream and its consumers, by proposing the
+ * difference until there is none. Owned by the leader's thread.
  */
 public final class DesiredStateReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(DesiredStateReconciler.class);
     private static final long FIRST_RETRY_NANOS = 100_000_000L;
 
-    /** A stream that has stopped refuses until it is edited, and each try is an entry and a line in the node's log. */
+    /**
+     * A halted stream rejects commands until it is edited, and each attempt costs a log entry and a line in the node's
+     * log file.
+     */
     private static final long MAX_RETRY_NANOS = 30_000_000_000L;
 
-    /** How long a change waits for a sweep of unneeded messages: well within the time that clients wait for an answer. */
+    /** How long a change waits for a sweep of unneeded messages; well within the clients' request timeout. */
     private static final long MAX_SWEEP_WAIT_NANOS = 2_000_000_000L;
 
     private static final long SWEEP_LOOK_NANOS = 10_000_000L;
@@ -43,7 +46,7 @@ public final class DesiredStateReconciler {
 
     private @Nullable DesiredStream desired;
     private long reachedRevision;
-    /** The consumers that the log holds as wanted; null before it was compared with what is wanted. */
+    /** The desired consumers that the log is known to hold; null before the first comparison. */
     private @Nullable DesiredConsumers reachedConsumers;
 
     /** Ids of the consumers that were proposed since then. */
@@ -60,15 +63,15 @@ public final class DesiredStateReconciler {
     private long retryNanos = FIRST_RETRY_NANOS;
     private long sweepWaitEndsAtNanos = Long.MAX_VALUE;
 
-    /** So many consumers the log holds as long as its consumers have that revision. */
+    /** The number of consumers in the log, valid while the consumers' revision is {@code revision}. */
     private record Count(long revision, int consumers) {}
 
-    /** What the leader does on the way. */
+    /** Callbacks to the leader during reconciliation. */
     public interface Steps {
-        /** The consumer is about to be removed from the log. */
+        /** Called before the consumer's removal is proposed. */
         void removing(String consumerId);
 
-        /** The log holds what is wanted. */
+        /** Called when the log holds the desired state. */
         void reached(DesiredStream target, LazyView view);
     }
 
@@ -79,12 +82,12 @@ public final class DesiredStateReconciler {
         this.steps = steps;
     }
 
-    /** Null where nothing was wanted yet. */
+    /** Null if no desired state has been set yet. */
     public @Nullable DesiredStream desired() {
         return desired;
     }
 
-    /** Older than the last one: ignored. */
+    /** Sets the desired state; a state older than the previous one is ignored. */
     public void want(DesiredStream newDesired) {
         if (desired == null || newDesired.metaRevision() >= desired.metaRevision()) {
             desired = newDesired;
@@ -104,7 +107,7 @@ public final class DesiredStateReconciler {
         return Math.min(nextAtNanos, waits.nextDeadlineNanos());
     }
 
-    /** Any thread. */
+    /** Any thread may call. */
     public int consumerCount(ConsumerReader reader) {
         Count known = count;
         return known.revision() == reader.revision() ? known.consumers() : reader.count();
@@ -128,7 +131,8 @@ public final class DesiredStateReconciler {
                 return;
             }
             if (difference.equals(lastProposed)) {
-                // It was applied, so the log holds all of it that it can: proposing it again would never end.
+                // This difference was already applied, so the log can't get any closer. Proposing it again would loop
+                // forever.
                 LOG.error(
                         "a config is stored differently from how it was given stream={} commands={}",
                         stream,
@@ -151,7 +155,10 @@ public final class DesiredStateReconciler {
         }
     }
 
-    /** A consumer or a retention that came before the end of a sweep would bring back the messages that it has yet to reach. */
+    /**
+     * A new consumer or retention policy that is applied before a sweep finishes would bring back the messages that the
+     * sweep hasn't reached yet.
+     */
     private boolean awaitsSweep(List<StreamCommand> difference, LazyView view) {
         long now = nowNanos.getAsLong();
         boolean waits = now < sweepWaitEndsAtNanos
@@ -170,8 +177,9 @@ public final class DesiredStateReconciler {
     }
 
     /**
-     * Behind a removed consumer with {@code max_deliver}, apply sweeps an interest stream from its beginning, for what was given
-     * up in format 1. Where nothing is that old, the consumer loses its limit first, and the sweep begins where it stood.
+     * After a consumer with {@code max_deliver} is removed, apply sweeps an interest stream from its start, for
+     * messages that were given up on in format 1. If the stream has no data that old, the consumer's limit is removed
+     * first, so that the sweep starts at the consumer's position.
      */
     private List<StreamCommand> shortened(StreamCommand command, LazyView view) {
         if (!(command instanceof StreamCommand.RemoveConsumer remove)) {
@@ -227,7 +235,9 @@ public final class DesiredStateReconciler {
         waits.release(reachedRevision);
     }
 
-    /** Runs {@code then} once the log holds the wanted state of at least that revision, or this has stopped. */
+    /**
+     * Runs {@code then} once the log holds the desired state of at least that revision, or this reconciler has stopped.
+     */
     public void whenReached(long revision, Runnable then, Runnable turnedAway) {
         if (revision <= reachedRevision || isStopped) {
             then.run();
@@ -236,7 +246,9 @@ public final class DesiredStateReconciler {
         }
     }
 
-    /** Whether the stream has stopped with the config of that revision, so that only its consumers can't follow. */
+    /**
+     * Whether the stream is halted but has the config of that revision, so that only its consumers can't be reconciled.
+     */
     public boolean hasStoppedAsConfigured(long revision) {
         DesiredStream target = desired;
         if (revision <= reachedRevision || isStopped || target == null || target.metaRevision() < revision) {

@@ -4,11 +4,11 @@ import io.tidemark.stream.model.config.DesiredConsumers;
 import io.tidemark.stream.model.config.StreamConfig;
 
 /**
- * A stream as the meta group wants it, as of one image.
+ * The desired state of a stream, as of one meta image.
  *
- * @param givenUpAt the revision of the last update that took subjects whose loss isn't reported as applied; 0 for none. The
- *     log gets a configuration of that revision or a later one, even where it holds this one already
- * @param metaRevision of the image
+ * @param givenUpAt the revision of the last update that released subjects and isn't yet reported as applied; 0 for
+ *     none. The log gets a config of that revision or a later one, even if it already holds the same config
+ * @param metaRevision the revision of the image
  */
 public record DesiredStream(
         String streamId,
@@ -18,7 +18,7 @@ public record DesiredStream(
         DesiredConsumers consumers,
         long givenUpAt,
         long metaRevision) {
-    /** The same, found unchanged in a later image. */
+    /** The same state, confirmed as unchanged in a later image. */
     public DesiredStream at(long laterRevision) {
         return new DesiredStream(streamId, account, config, createdAtNanos, consumers, givenUpAt, laterRevision);
     }

@@ -4,13 +4,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Requests that wait until a stream's log holds what the meta group wants. That may never be, as in a stream that has stopped:
- * so only so many wait, and only so long. Owned by the leader's thread.
+ * Requests that wait until a stream's log holds the desired state. That may never happen, for example in a halted
+ * stream, so both their number and their waiting time are bounded. Owned by the leader's thread.
  */
 public final class ReconcileWaiters {
     static final int MAX_WAITING = 10_000;
 
-    /** Longer than a change waits for a sweep, and shorter than a gateway waits for an info. */
+    /** Longer than a change waits for a sweep, and shorter than the front end's timeout for an info request. */
     static final long MAX_WAIT_NANOS = 3_000_000_000L;
 
     /** In the order of their deadlines. */
@@ -18,7 +18,7 @@ public final class ReconcileWaiters {
 
     private record Wait(long revision, long untilNanos, Runnable then, Runnable turnedAway) {}
 
-    /** One of the two is run, once. */
+    /** Exactly one of the two callbacks is run, once. */
     public void add(long revision, long nowNanos, Runnable then, Runnable turnedAway) {
         if (waits.size() < MAX_WAITING) {
             waits.add(new Wait(revision, nowNanos + MAX_WAIT_NANOS, then, turnedAway));
@@ -27,7 +27,7 @@ public final class ReconcileWaiters {
         }
     }
 
-    /** Lets those go on, in order, that wait for no more than this revision. */
+    /** Releases, in order, the requests that wait for this revision or an earlier one. */
     void release(long revision) {
         List<Wait> over =
                 waits.stream().filter(wait -> wait.revision <= revision).toList();

@@ -31,21 +31,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one other stream into this one: reads a page, has it stored, reads the next. How far it has got is known by what is
- * stored, so the next leader goes on behind it, and nothing is copied twice. Where nothing new is there, the other stream's
- * leader answers once something is. Where this stream is full, the copying waits for room. Owned by the leader's thread.
+ * Copies one origin stream into this stream, as a mirror or a source: reads a page, proposes it, then reads the next.
+ * The position is derived from the stored state, so the next leader resumes from it and nothing is copied twice. If the
+ * origin has nothing new, its leader holds the read until a message arrives. If this stream is full, copying waits for
+ * room. Owned by the leader's thread.
  */
 final class SourceFetcher {
     private static final int PAGE_MESSAGES = 2_000;
     private static final int PAGE_BYTES = 256 << 10;
-    /** What makes room usually makes more of it in the next moments. */
+    /** Delay after a removal, because more removals usually follow shortly. */
     private static final long ROOM_NANOS = 50_000_000L;
 
     private static final MessageSelector FIRST_MESSAGE =
             new MessageSelector(MessageSelector.Kind.NEXT, 1, 0, List.of(), 1, 0, 0, 0);
     private static final long RETRY_NANOS = 1_000_000_000L;
 
-    /** No origin has this id: whichever answers next is looked at anew. */
+    /** No origin has this id, so the origin that answers next is checked from scratch. */
     private static final String UNSURE = "?";
 
     private final LeaderScope scope;
@@ -57,7 +58,7 @@ final class SourceFetcher {
     private final List<Renaming> renamings;
     private final LongSupplier nowNanos;
 
-    /** Tells the origin from others that had its name before; empty as long as it wasn't heard. */
+    /** Distinguishes the origin from earlier streams with the same name; empty until the origin has answered. */
     private String originId = "";
 
     private long next;
@@ -71,14 +72,14 @@ final class SourceFetcher {
     private int failures;
     private String error = "";
 
-    /** A transform of the source, taken apart. */
+    /** A parsed subject transform of the source. */
     private record Renaming(Subject source, Optional<SubjectMapper> mapper) {
         static Renaming of(SubjectTransform transform) {
             return new Renaming(new Subject(SubjectMapper.sourceOf(transform)), SubjectMapper.of(transform));
         }
     }
 
-    /** {@code recorded}: the last sequence that was copied, as the log says; 0 where none was. */
+    /** {@code recorded} is the last copied sequence according to the log; 0 if nothing was copied. */
     SourceFetcher(
             LeaderScope scope,
             LeaderLog log,
@@ -118,7 +119,7 @@ final class SourceFetcher {
         read(selector, this::arrived);
     }
 
-    /** An answer may come after the stream has stopped to copy this one: it is dropped then. */
+    /** A response that arrives after this fetcher was closed is dropped. */
     private void read(MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then) {
         origin.read(selector, (page, failure) -> {
             if (!isClosed) {
@@ -130,7 +131,7 @@ final class SourceFetcher {
     private void arrived(SourceStreams.@Nullable Page read, @Nullable Throwable failure) {
         long now = nowNanos.getAsLong();
         if (read == null) {
-            // One that is created a moment later isn't missing.
+            // The first failure isn't reported: the origin may be created a moment later.
             error = failures++ == 0 || failure == null ? "" : String.valueOf(failure.getMessage());
             pause(now, RETRY_NANOS);
             return;
@@ -145,7 +146,7 @@ final class SourceFetcher {
         Messages page = read.messages();
         lag = page.pending();
         if (page.messages().isEmpty()) {
-            // What doesn't pass the filter isn't looked at again.
+            // Messages that don't match the filter aren't scanned again.
             next = Math.max(next, page.lastSequence() + 1);
             pause(now, 0);
             return;
@@ -157,8 +158,8 @@ final class SourceFetcher {
             }
             long later = nowNanos.getAsLong();
             if (reply instanceof StreamReply.Done) {
-                // The log passes over a page that doesn't follow what it has, as when an earlier one was stored after
-                // all.
+                // The log skips a page that doesn't continue from its position, for example if an earlier page was
+                // stored after all.
                 recorded = isMirror ? last : copied(originId);
                 next = Math.max(next, recorded + 1);
                 pause(later, 0);
@@ -172,7 +173,10 @@ final class SourceFetcher {
         });
     }
 
-    /** What there was room for is stored. A stream that is full by its own limits works as it was told to: that is no error. */
+    /**
+     * The messages that fit were stored. A stream that is full by its own limits works as configured, so that isn't
+     * reported as an error.
+     */
     private void refused(Rejected reason, Messages page) {
         recorded = isMirror ? lastStored() : copied(originId);
         if (recorded > 0) {
@@ -186,7 +190,10 @@ final class SourceFetcher {
         error = awaitsRoom ? "" : "not stored: " + reason.description();
     }
 
-    /** By this a consumer's origin tells what the mirror has from what a later stream of that name holds under the same sequences. */
+    /**
+     * An origin that is read through a consumer uses this timestamp to distinguish the mirrored messages from those
+     * that a later stream with the same name holds under the same sequences.
+     */
     private long newestMirroredNanos() {
         if (!isMirror || recorded == 0) {
             return 0;
@@ -202,14 +209,14 @@ final class SourceFetcher {
         }
     }
 
-    /** Messages of this stream have gone. */
+    /** Called when messages were removed from this stream. */
     void madeRoom(long now) {
         if (awaitsRoom) {
             readAtNanos = Math.min(readAtNanos, now + ROOM_NANOS);
         }
     }
 
-    /** Returns whether another stream than before has the origin's name. Otherwise it is known from then on. */
+    /** Returns whether the origin's name now belongs to a different stream. If not, the id is remembered. */
     private boolean isOther(String newOriginId) {
         boolean isOther = !originId.isEmpty() || copied(newOriginId) != recorded;
         if (!isOther) {
@@ -224,7 +231,10 @@ final class SourceFetcher {
         }
     }
 
-    /** Nothing of this origin was copied, unless it is the former one out of a backup: then it has messages from before. */
+    /**
+     * Starts on a different origin. Nothing of it has been copied, unless it is the former origin restored from a
+     * backup, in which case it has messages older than itself.
+     */
     private void beginAnew(SourceStreams.@Nullable Page first, @Nullable Throwable failure) {
         if (first == null) {
             pause(nowNanos.getAsLong(), RETRY_NANOS);
@@ -247,7 +257,10 @@ final class SourceFetcher {
         pause(nowNanos.getAsLong(), 0);
     }
 
-    /** The backup may end before what was copied of the former stream: its sequences behind that are new messages'. */
+    /**
+     * The backup may end before the position copied from the former stream; the sequences after its end belong to new
+     * messages.
+     */
     private void resumeBehindBackup(SourceStreams.@Nullable Page since, @Nullable Throwable failure) {
         if (since == null) {
             originId = UNSURE;
@@ -282,7 +295,7 @@ final class SourceFetcher {
                 places.add(new SequenceRange(message.sequence(), message.sequence()));
             }
         }
-        return new StreamCommand.Place(builder.build(), places, 0, true);
+        return new StreamCommand.AppendAtSequences(builder.build(), places, 0, true);
     }
 
     private StreamCommand taken(List<StoredMessage> messages, long last) {
@@ -299,14 +312,14 @@ final class SourceFetcher {
                                     .toString()),
                     message.payload());
         }
-        return new StreamCommand.Take(source.key(), recorded, builder.build(), last, originId, true);
+        return new StreamCommand.AppendSourced(source.key(), recorded, builder.build(), last, originId, true);
     }
 
     private static boolean isOfItsPublish(String header) {
         return header.startsWith("Nats-Expected-") || header.startsWith("Nats-Batch-");
     }
 
-    /** Under the first transform that takes it. */
+    /** The message's subject after the first matching transform. */
     private String subject(StoredMessage message) {
         for (Renaming renaming : renamings) {
             if (renaming.source().matches(message.subject())) {

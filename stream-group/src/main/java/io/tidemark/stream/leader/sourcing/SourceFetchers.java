@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The copying of a stream's mirror or sources. Made anew where they change. Owned by the leader's thread. */
+/**
+ * The fetchers of a stream's mirror or sources. Replaced when that configuration changes. Owned by the leader's thread.
+ */
 public final class SourceFetchers {
     public static final SourceFetchers NONE = new SourceFetchers(StreamOrigins.NONE, List.of());
 
@@ -23,7 +25,10 @@ public final class SourceFetchers {
         this.feeds = feeds;
     }
 
-    /** Goes on from what the log holds. Returns this where nothing changed. */
+    /**
+     * Creates fetchers for the current config, resuming from the positions in the log. Returns this instance if nothing
+     * changed.
+     */
     public SourceFetchers following(
             LeaderScope scope, LeaderLog log, SourceReader reader, LazyView view, LongSupplier nowNanos) {
         StreamOrigins desired = scope.config().origins();
@@ -56,7 +61,7 @@ public final class SourceFetchers {
         feeds.forEach(feed -> feed.advance(now));
     }
 
-    /** Messages of this stream have gone. */
+    /** Called when messages were removed from this stream. */
     public void madeRoom(long now) {
         feeds.forEach(feed -> feed.madeRoom(now));
     }

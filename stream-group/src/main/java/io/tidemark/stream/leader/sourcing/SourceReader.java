@@ -7,9 +7,9 @@ import io.tidemark.stream.port.SourceStreams;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches other streams, wherever their leaders are. */
+/** Reads from other streams, on whichever nodes their leaders are. */
 public interface SourceReader {
-    /** For where there are no other streams. */
+    /** For setups without other streams. */
     SourceReader NONE = (account, copy, source) ->
             (selector, then) -> then.accept(null, new IllegalStateException("no other streams"));
 
@@ -18,7 +18,7 @@ public interface SourceReader {
     /** See {@link SourceStreams.Origin}. */
     @FunctionalInterface
     interface Origin {
-        /** {@code then} gets the messages, or why there are none, on the leader's thread. */
+        /** {@code then} receives the messages or the failure, on the leader's thread. */
         void read(MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then);
 
         default void close() {}

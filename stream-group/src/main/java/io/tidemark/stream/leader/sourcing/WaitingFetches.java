@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Those who copy the stream elsewhere and have all of it: each waits for the next message that it wants. Owned by the leader's
- * thread.
+ * Long-polling reads from mirrors and sources that have caught up with this stream. Each waits for the next message
+ * that matches its filter. Owned by the leader's thread.
  */
 public final class WaitingFetches {
-    /** So often at least they hear that the stream is still there. */
+    /** Readers get a response at least this often, so they know that the stream still exists. */
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
-    private final FilterTree<Wait> desired = new FilterTree<>();
+    private final FilterTree<Wait> byFilter = new FilterTree<>();
     /** In the order of their deadlines. */
     private final LinkedHashSet<Wait> waits = new LinkedHashSet<>();
 
@@ -35,10 +35,13 @@ public final class WaitingFetches {
         }
     }
 
-    /** @param then gets the stream's last sequence where nothing came; nothing where there is something to look at */
+    /**
+     * @param then receives the stream's last sequence if nothing arrived, or an empty value if there may be something
+     *     to read
+     */
     public void add(List<String> subjects, long nowNanos, Consumer<OptionalLong> then) {
         Wait wait = new Wait(SubjectFilter.of(subjects), nowNanos + TIMEOUT_NANOS, then);
-        desired.add(wait.filter, wait);
+        byFilter.add(wait.filter, wait);
         waits.add(wait);
     }
 
@@ -50,14 +53,14 @@ public final class WaitingFetches {
         if (waits.isEmpty()) {
             return;
         }
-        Set<Wait> over = new LinkedHashSet<>(desired.all());
-        if (desired.hasFiltered()) {
+        Set<Wait> over = new LinkedHashSet<>(byFilter.all());
+        if (byFilter.hasFiltered()) {
             Set<String> seen = new HashSet<>();
             MessageBlock.Walk walk = arrived.block().walk();
             while (walk.next()) {
                 String subject = walk.subject();
                 if (seen.add(subject)) {
-                    over.addAll(desired.filtered(subject));
+                    over.addAll(byFilter.filtered(subject));
                 }
             }
         }
@@ -66,7 +69,7 @@ public final class WaitingFetches {
 
     private void end(Wait wait, OptionalLong last) {
         waits.remove(wait);
-        desired.remove(wait.filter, wait);
+        byFilter.remove(wait.filter, wait);
         wait.then.accept(last);
     }
 

@@ -38,8 +38,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Configs as bytes for logs and tables: {@code model.proto}. The same config is always the same bytes. An enum's
- * constants are numbered by their place in the lists below: new ones go to the end.
+ * Encodes configs for logs and tables, using {@code model.proto}. Equal configs always produce the same bytes. Enum
+ * constants are numbered by their index in the lists below, so new ones must be appended.
  */
 public final class ConfigCodec {
     private static final List<Retention> RETENTION_NUMBERS =
@@ -187,7 +187,7 @@ public final class ConfigCodec {
                 it.getPersistAsync() ? PersistMode.ASYNC : PersistMode.DEFAULT);
     }
 
-    /** Throws {@link IllegalArgumentException} where the bytes are no stream config. */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a stream config. */
     public static StreamConfig decodeStream(Bytes bytes) {
         try {
             return stream(StreamConfigRecord.parseFrom(bytes.buffer()));
@@ -239,7 +239,7 @@ public final class ConfigCodec {
                 .toByteArray());
     }
 
-    /** Throws {@link IllegalArgumentException} where the bytes are no consumer config. */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a consumer config. */
     public static ConsumerConfig decodeConsumer(Bytes bytes) {
         try {
             return consumer(ConsumerConfigRecord.parseFrom(bytes.buffer()));

@@ -12,15 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A consumer's config as somebody sent it: {@link ConsumerConfigRules} makes a complete one of it.
+ * A consumer config as the client sent it. {@link ConsumerConfigRules} validates and completes the config.
  *
- * @param raw as sent: what was left out is 0, empty or the first constant; its name is {@code name}, its filter the
- *     list form
- * @param durableName empty where none was sent
- * @param filterSubject the single form, empty where none was sent
+ * @param raw as sent: omitted fields are 0, empty or the first enum constant; holds the JSON {@code name} and the list
+ *     form of the filter
+ * @param durableName empty if not sent
+ * @param filterSubject the single-subject form of the filter; empty if not sent
  * @param hasStartTime whether {@code opt_start_time} was sent
- * @param pedantic refuse what would otherwise be mended silently
- * @param unsupported JSON names of fields that were set, and that this server knows but can't do yet; in order
+ * @param pedantic whether to reject values that would otherwise be corrected silently
+ * @param unsupported the JSON names, in order, of fields that were set and that this server recognises but does not
+ *     support yet
  */
 public record ConsumerConfigRequest(
         ConsumerConfig raw,
@@ -29,7 +30,7 @@ public record ConsumerConfigRequest(
         boolean hasStartTime,
         boolean pedantic,
         List<String> unsupported) {
-    /** A config of which nothing was sent. */
+    /** A config with every field omitted. */
     public static final ConsumerConfig EMPTY = new ConsumerConfig(
             "",
             NamedBy.GENERATED,
@@ -60,12 +61,12 @@ public record ConsumerConfigRequest(
         unsupported = List.copyOf(unsupported);
     }
 
-    /** The name that the caller chose, empty where the server shall draw one. */
+    /** The name that the client chose; empty if the server must generate one. */
     public String chosenName() {
         return durableName.isEmpty() ? raw.name() : durableName;
     }
 
-    /** The same under the name that the request's subject gives; a durable keeps its own. */
+    /** A copy with the name from the request's subject. A durable name is kept. */
     public ConsumerConfigRequest named(String name) {
         return new ConsumerConfigRequest(
                 raw.named(name), durableName, filterSubject, hasStartTime, pedantic, unsupported);

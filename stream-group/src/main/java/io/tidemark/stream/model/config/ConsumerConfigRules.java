@@ -31,7 +31,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What a consumer's config may be: nats-server's defaults, checks and texts, in nats-server's order. Pure functions. */
+/**
+ * Validates and completes consumer configs with nats-server's defaults, checks and error texts, in nats-server's order.
+ * Pure functions.
+ */
 public final class ConsumerConfigRules {
     private static final int MAX_DESCRIPTION_SIZE = 4096;
     private static final int MAX_METADATA_SIZE = 131072;
@@ -49,10 +52,10 @@ public final class ConsumerConfigRules {
     private ConsumerConfigRules() {}
 
     /**
-     * The config that a consumer gets, new or changed; the other consumers don't matter here, see
-     * {@link #checkWorkQueue}.
+     * Validates and completes the config of a new or updated consumer. Other consumers are not considered, see {@link
+     * #checkWorkQueue}.
      *
-     * @param generatedName the consumer's name where the request chose none
+     * @param generatedName the consumer's name if the request has none
      */
     public static Checked<ConsumerConfig> complete(
             ConsumerConfigRequest request, StreamConfig stream, ServerLimits limits, String generatedName) {
@@ -84,7 +87,7 @@ public final class ConsumerConfigRules {
                 .orElseGet(() -> new Checked.Accepted<>(filled));
     }
 
-    /** Whether a consumer with the first config may get the second one; both are complete. */
+    /** Validates an update from one complete config to another. */
     public static Optional<Rejected> checkUpdate(ConsumerConfig before, ConsumerConfig after) {
         Start had = before.start();
         Start gets = after.start();
@@ -107,7 +110,10 @@ public final class ConsumerConfigRules {
                 .or(() -> changed(before.pull().maxWaiting(), after.pull().maxWaiting(), "max waiting"));
     }
 
-    /** Whether a work queue with these consumers may get this one; one of the same name is the one that it replaces. */
+    /**
+     * Validates a consumer against a work queue's existing consumers, ignoring the one of the same name that it
+     * replaces.
+     */
     public static Optional<Rejected> checkWorkQueue(
             StreamConfig stream, ConsumerConfig config, Collection<ConsumerConfig> consumers) {
         if (stream.retention() != Retention.WORK_QUEUE || config.isForCopy()) {
@@ -128,8 +134,8 @@ public final class ConsumerConfigRules {
     }
 
     /**
-     * Whether creating the second one where the first one is changes nothing: the server's own metadata doesn't count, and a
-     * pause is asked for in another way.
+     * Whether creating {@code other} when {@code one} exists changes nothing. Ignores the server's metadata, and the
+     * pause time, which has its own API.
      */
     public static boolean isSame(ConsumerConfig one, ConsumerConfig other) {
         return one.withMetadata(ApiLevel.plain(one.metadata()))
@@ -161,7 +167,7 @@ public final class ConsumerConfigRules {
                 raw.headersOnly(),
                 pullLimits(raw, limits),
                 push(raw, request.pedantic()),
-                SourcingConsumer.isOne(raw) ? 0 : inactiveThreshold(raw.inactiveThresholdNanos(), namedBy, stream),
+                SourcingConsumer.isSourcing(raw) ? 0 : inactiveThreshold(raw.inactiveThresholdNanos(), namedBy, stream),
                 raw.replicas(),
                 raw.memoryStorage(),
                 raw.direct(),
@@ -182,7 +188,10 @@ public final class ConsumerConfigRules {
         return isDefault ? new Priority(raw.policy(), raw.groups(), DEFAULT_PIN_NANOS) : raw;
     }
 
-    /** The same, paused until then; 0: not paused. Clients see by the level that a server must know pauses. */
+    /**
+     * A copy that is paused until the given time; 0 means not paused. Updates the required API level, which tells
+     * clients that the server must support pausing.
+     */
     public static ConsumerConfig paused(ConsumerConfig config, long untilNanos) {
         if (config.pauseUntilNanos() == untilNanos) {
             return config;
@@ -326,7 +335,7 @@ public final class ConsumerConfigRules {
                         JetStreamApiError.CONSUMER_MAX_DELIVER_BACKOFF));
     }
 
-    /** What a consumer needs whose acks are its answers to flow control. */
+    /** The checks for the flow control ack policy, in which flow control replies act as acks. */
     private static Optional<Rejected> flowAcks(ConsumerConfig filled) {
         Push push = filled.push();
         return refuseIf(!filled.isPush(), JetStreamApiError.CONSUMER_FLOW_ACKS_NEED_PUSH)
@@ -475,16 +484,19 @@ public final class ConsumerConfigRules {
             return Optional.of(JetStreamApiError.CONSUMER_INVALID_SAMPLING.with(
                     "strconv.Atoi: parsing \"" + number + "\": invalid syntax"));
         }
-        // nats-server prints the absent parse error of a negative number.
+        // For a negative number, nats-server prints its nil parse error.
         return refuseIf(
                 number.startsWith("-") && !number.matches("-0+"),
                 JetStreamApiError.CONSUMER_INVALID_SAMPLING.with("<nil>"));
     }
 
-    /** Other servers that copy a stream ask for {@code sourcing}, and do without it once they hear this. Backups may hold it. */
+    /**
+     * Other servers that copy a stream request {@code sourcing}, and retry without it after this error. Backups may
+     * contain the field.
+     */
     private static Optional<Rejected> unsupported(ConsumerConfigRequest request) {
         return refuseIf(
-                !request.unsupported().isEmpty() && !SourcingConsumer.isOne(request.raw()),
+                !request.unsupported().isEmpty() && !SourcingConsumer.isSourcing(request.raw()),
                 JetStreamApiError.REQUIRED_API_LEVEL);
     }
 

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a consumer's metadata asks for beyond what {@code nats-server} does.
+ * Tidemark-specific consumer options, set through metadata. {@code nats-server} has no equivalent.
  *
- * @param deadLetters the stream that gets what the consumer gives up; empty for none
- * @param ordersSubjects whether a message waits until all before it on its subject are settled
+ * @param deadLetters the stream that receives the consumer's terminated and exhausted messages; empty for none
+ * @param ordersSubjects whether a message is held back until all earlier messages on its subject are settled
  */
 public record ConsumerExtension(String deadLetters, boolean ordersSubjects) {
     private static final String PREFIX = "tidemark.";
@@ -25,7 +25,7 @@ public record ConsumerExtension(String deadLetters, boolean ordersSubjects) {
                 metadata.getOrDefault(ORDER, "").equals(BY_SUBJECT));
     }
 
-    /** What is wrong with it; what other streams there are doesn't matter here, see {@link #refuseTarget}. */
+    /** Validates the options without considering other streams, see {@link #refuseTarget}. */
     static Optional<Rejected> check(ConsumerConfig config, StreamConfig stream) {
         for (String key : config.metadata().keySet()) {
             if (key.startsWith(PREFIX) && !Set.of(DEAD_LETTERS, ORDER).contains(key)) {
@@ -52,7 +52,10 @@ public record ConsumerExtension(String deadLetters, boolean ordersSubjects) {
         return order != null && !hasAcks ? refused(ORDER, "needs ack policy explicit") : Optional.empty();
     }
 
-    /** Whether the stream that is to get dead letters is there and can take them; {@code target} is empty where it isn't. */
+    /**
+     * Checks that the dead-letter stream exists and can accept messages. {@code target} is empty if the stream is
+     * missing.
+     */
     public Optional<Rejected> refuseTarget(Optional<StreamConfig> target) {
         if (deadLetters.isEmpty()) {
             return Optional.empty();

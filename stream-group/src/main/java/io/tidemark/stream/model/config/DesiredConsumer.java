@@ -1,8 +1,8 @@
 package io.tidemark.stream.model.config;
 
 /**
- * A consumer as it should be.
+ * A consumer's desired state, as recorded by the meta group.
  *
- * @param revision of the meta group's last change to it
+ * @param revision the meta revision of the consumer's last change
  */
 public record DesiredConsumer(String id, ConsumerConfig config, long createdAtNanos, long revision) {}

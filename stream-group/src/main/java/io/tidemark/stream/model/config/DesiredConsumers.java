@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** The consumers that a stream should have, by name, also found by id. Immutable, as {@link TrackedMap}. */
+/** A stream's desired consumers, keyed by name and also searchable by ID. Immutable, like {@link TrackedMap}. */
 public final class DesiredConsumers extends MapView<String, DesiredConsumer> {
     public static final DesiredConsumers NONE = new DesiredConsumers(TrackedMap.empty(), HashTreePMap.empty());
 
@@ -29,7 +29,7 @@ public final class DesiredConsumers extends MapView<String, DesiredConsumer> {
         return all;
     }
 
-    /** With the consumer in the place of the one that has its name. */
+    /** A copy with this consumer added, replacing any of the same name. */
     public DesiredConsumers with(DesiredConsumer consumer) {
         String name = consumer.config().name();
         DesiredConsumer before = byName.get(name);
@@ -47,7 +47,7 @@ public final class DesiredConsumers extends MapView<String, DesiredConsumer> {
         return name == null ? null : byName.get(name);
     }
 
-    /** Names of the consumers that may be otherwise than they were earlier, those that are new or gone among them. */
+    /** The names of the consumers that may differ from {@code earlier}, including added and removed ones. */
     public Set<String> since(DesiredConsumers earlier) {
         return byName.since(earlier.byName);
     }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Bounds on the lists and numbers of a config. They are checked before it reaches a log, so that the work on it stays short on
- * every node. A stored config that is beyond them goes on working.
+ * Bounds on the list sizes and numbers in a config. They are checked before the config enters a log, so that processing
+ * stays cheap on every node. A stored config that exceeds the bounds keeps working.
  */
 public final class RequestLimits {
     private static final int SUBJECT_BYTES = 4096;
@@ -18,19 +18,19 @@ public final class RequestLimits {
     private static final int SUBJECTS = 10_000;
     private static final int TOKENS = 100_000;
 
-    /** A subject with {@code *} before its last token may have to be compared with each other one. */
+    /** A subject with {@code *} before its last token may have to be compared with every other subject. */
     private static final long COMPARISONS = 1_000_000;
 
     private static final int SOURCES = 4096;
     private static final int OTHER_LISTS = 1000;
     private static final int FUNCTIONS = 32;
 
-    /** Leaves room to count on. */
+    /** Leaves headroom for further sequences. */
     private static final long SEQUENCE = 1L << 62;
 
     private static final Pattern FUNCTION = Pattern.compile("\\{\\{|\\$[0-9]");
 
-    /** The first one that is exceeded. */
+    /** The first violation found. */
     private Optional<Rejected> refusal = Optional.empty();
 
     private RequestLimits() {}
@@ -63,7 +63,7 @@ public final class RequestLimits {
         return limits.refusal;
     }
 
-    /** For other requests that make a stream go on at a sequence. */
+    /** Validates the sequence in other requests that set a stream's next sequence. */
     public static Optional<Rejected> checkSequence(String field, long sequence) {
         RequestLimits limits = new RequestLimits();
         limits.sequence(field, sequence);

@@ -1,20 +1,20 @@
 package io.tidemark.stream.model.config;
 
 /**
- * What the server and the account allow configs to ask for. 0 means no limit.
+ * The server and account limits that configs are validated against. 0 means no limit.
  *
  * @param maxAckPending the server's {@code max_ack_pending}
  * @param maxRequestBatch the server's {@code max_request_batch}
  * @param duplicateWindowNanos the server's {@code duplicate_window}
  * @param clusterName empty on a server without a cluster
- * @param account the account's part
+ * @param account the account's limits
  */
 public record ServerLimits(
         int maxAckPending, int maxRequestBatch, long duplicateWindowNanos, String clusterName, AccountLimits account) {
     /** A server without limits and without a cluster. */
     public static final ServerLimits NONE = new ServerLimits(0, 0, 0, "", AccountLimits.NONE);
 
-    /** The same for another account. */
+    /** A copy with another account's limits. */
     public ServerLimits with(AccountLimits other) {
         return new ServerLimits(maxAckPending, maxRequestBatch, duplicateWindowNanos, clusterName, other);
     }
@@ -23,7 +23,7 @@ public record ServerLimits(
         return !clusterName.isEmpty();
     }
 
-    /** The smaller of the limits on a consumer's pending acks, 0 where there is none. */
+    /** The smaller of the server's and the account's {@code max_ack_pending}; 0 if neither is set. */
     int effectiveMaxAckPending() {
         int mine = Math.max(maxAckPending, 0);
         int accounts = Math.max(account.maxAckPending(), 0);
@@ -31,7 +31,7 @@ public record ServerLimits(
     }
 
     /**
-     * What an account allows a config to ask for. 0 or less means no limit.
+     * An account's limits on configs. 0 or less means no limit.
      *
      * @param maxBytesRequired whether each stream must set {@code max_bytes}
      */

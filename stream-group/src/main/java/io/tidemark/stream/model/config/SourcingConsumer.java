@@ -6,21 +6,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The consumer that the server makes on a work queue or an interest stream for a stream that copies it, so that messages stay
- * until they are copied. Name and metadata are nats-server's: one that comes with its backup goes on.
+ * The consumer that the server creates on a work queue or interest stream for a mirror or source, so that messages are
+ * retained until copied. The name and metadata match nats-server's, so such a consumer in a nats-server backup keeps
+ * working.
  *
- * @param metadata names the copy
+ * @param metadata identifies the copying stream
  */
 public record SourcingConsumer(String name, Map<String, String> metadata, StreamSource source) {
     private static final String OF_MIRROR = "_nats.mirror.";
     private static final String OF_SOURCE = "_nats.src.";
 
     /**
-     * The consumer for one origin of a copy. Its name depends on whether the copy has more sources of that origin; one that is
-     * there keeps its name when that changes.
+     * The consumer for one source of a copying stream. The name depends on whether that stream sources the same origin
+     * more than once; an existing consumer keeps its name when that changes.
      *
      * @param domain empty for none
-     * @param present the origin's consumers
+     * @param present the origin's existing consumers
      */
     public static SourcingConsumer of(
             String account, String domain, StreamConfig copy, StreamSource source, DesiredConsumers present) {
@@ -50,14 +51,17 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
         return !present.containsKey(amongOthers) && (namesakes.size() == 1 || inherits) ? alone : amongOthers;
     }
 
-    /** Whether a consumer is of this kind: it counts against no limit, and shares a work queue's messages with others. */
-    public static boolean isOne(ConsumerConfig config) {
+    /**
+     * Whether a consumer is a sourcing consumer, which counts against no limit and shares a work queue's messages with
+     * other consumers.
+     */
+    public static boolean isSourcing(ConsumerConfig config) {
         return config.ackPolicy() == ConsumerConfig.AckPolicy.FLOW_CONTROL
                 && (config.metadata().containsKey(OF_MIRROR + "stream")
                         || config.metadata().containsKey(OF_SOURCE + "stream"));
     }
 
-    /** What the origin is asked for. */
+    /** The request that creates this consumer on the origin. */
     public ConsumerConfigRequest request(ConsumerConfig.Start start, String deliverSubject) {
         ConsumerConfig none = ConsumerConfigRequest.EMPTY;
         List<String> subjects = source.subjects();

@@ -5,15 +5,15 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.StreamConfig.Storage;
 
 /**
- * How much a node stores.
+ * A node's storage limits.
  *
- * @param memoryBytes of all memory streams; {@link Long#MAX_VALUE} means unlimited
- * @param fileBytes of all file streams, likewise
+ * @param memoryBytes for all memory streams together; {@link Long#MAX_VALUE} means unlimited
+ * @param fileBytes likewise for all file streams
  */
 public record StoreLimits(long memoryBytes, long fileBytes) {
     public static final StoreLimits UNLIMITED = new StoreLimits(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** The streams' of that kind. */
+    /** The limit for a storage type. */
     public long bytes(Storage storage) {
         return switch (storage) {
             case MEMORY -> memoryBytes;
@@ -21,7 +21,7 @@ public record StoreLimits(long memoryBytes, long fileBytes) {
         };
     }
 
-    /** What a reservation of streams of that kind is refused with. */
+    /** The error for a reservation that exceeds the limit of a storage type. */
     public static Rejected exceeded(Storage storage) {
         return Rejected.of(
                 switch (storage) {

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What somebody wants a stream to be, complete: every default is filled in, unlimited is -1.
+ * A stream's complete config, with all defaults filled in. -1 means unlimited.
  *
- * @param description empty where there is none
- * @param subjects as given; may hold wildcards
+ * @param description empty if none
+ * @param subjects as given; may contain wildcards
  * @param replicas 1 to 5
- * @param duplicateWindowNanos 0 means off
- * @param firstSequence the first message's sequence as configured; 0 where not configured (then 1)
+ * @param duplicateWindowNanos 0 disables deduplication
+ * @param firstSequence the configured sequence of the first message; 0 if not configured, which starts at 1
  * @param metadata sorted by key
  */
 public record StreamConfig(
@@ -37,7 +37,7 @@ public record StreamConfig(
         metadata = java.util.Collections.unmodifiableMap(new TreeMap<>(metadata));
     }
 
-    /** Without further features. */
+    /** A config without optional features, sources or placement. */
     public StreamConfig(
             String name,
             String description,
@@ -73,7 +73,7 @@ public record StreamConfig(
                 StreamPlacement.ANYWHERE);
     }
 
-    /** Whether a backup is still being filled into the stream. */
+    /** Whether a backup is still being restored into the stream. */
     public boolean isBeingRestored() {
         return subjects.size() == 1 && subjects.get(0).startsWith(StreamOriginRules.FILLING_SUBJECTS);
     }
@@ -134,14 +134,14 @@ public record StreamConfig(
                 newPlacement);
     }
 
-    /** When messages go. */
+    /** The retention policy. */
     public enum Retention {
         LIMITS,
         INTEREST,
         WORK_QUEUE
     }
 
-    /** What was asked for; both are kept on disk. */
+    /** The requested storage type. Both types are stored on disk. */
     public enum Storage {
         FILE,
         MEMORY
@@ -153,16 +153,16 @@ public record StreamConfig(
         S2
     }
 
-    /** What a full stream does. */
+    /** The discard policy of a full stream. */
     public enum Discard {
         OLD,
         NEW
     }
 
     /**
-     * How much a stream may hold. -1 means unlimited; an age of 0 means for ever.
+     * A stream's limits. -1 means unlimited; an age of 0 means unlimited.
      *
-     * @param discardNewPerSubject refuse, rather than replace, at {@code maxMessagesPerSubject}
+     * @param discardNewPerSubject at {@code maxMessagesPerSubject}, refuse new messages instead of replacing old ones
      */
     public record StreamLimits(
             int maxConsumers,
@@ -175,10 +175,10 @@ public record StreamConfig(
             boolean discardNewPerSubject) {}
 
     /**
-     * What may be done with a stream.
+     * The operations that a stream permits.
      *
-     * @param allowMessageTtl messages may say how long they live ({@code Nats-TTL})
-     * @param allowAtomic several messages may be stored together or not at all ({@code Nats-Batch-Id})
+     * @param allowMessageTtl messages may set their own TTL ({@code Nats-TTL})
+     * @param allowAtomic messages may be published as atomic batches ({@code Nats-Batch-Id})
      */
     public record StreamPermissions(
             boolean sealed,

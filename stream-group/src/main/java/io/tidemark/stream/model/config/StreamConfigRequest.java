@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A stream's config as somebody sent it: {@link StreamConfigRules} makes a complete one of it.
+ * A stream config as the client sent it. {@link StreamConfigRules} validates and completes the config.
  *
- * @param raw as sent: what was left out is 0, empty or the first constant; nothing is checked yet
- * @param pedantic refuse what would otherwise be mended silently
- * @param preferred name of the node that is to lead; empty: whichever
+ * @param raw as sent and not yet validated: omitted fields are 0, empty or the first enum constant
+ * @param pedantic whether to reject values that would otherwise be corrected silently
+ * @param preferred the name of the preferred leader node; empty for any
  */
 public record StreamConfigRequest(StreamConfig raw, boolean pedantic, String preferred) {
-    /** A config of which nothing was sent. */
+    /** A config with every field omitted. */
     public static final StreamConfig EMPTY = new StreamConfig(
             "",
             "",
@@ -35,7 +35,7 @@ public record StreamConfigRequest(StreamConfig raw, boolean pedantic, String pre
             new ConsumerLimits(0, 0),
             Map.of());
 
-    /** A request for just this. */
+    /** A non-pedantic request without a preferred leader. */
     public static StreamConfigRequest of(StreamConfig raw) {
         return new StreamConfigRequest(raw, false, "");
     }

@@ -25,10 +25,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a stream's config may be: nats-server's defaults, checks and texts, in nats-server's order. Pure functions.
+ * Validates and completes stream configs with nats-server's defaults, checks and error texts, in nats-server's order.
+ * Pure functions.
  *
- * <p>What needs to know of other streams (their names and subjects, an account's number of streams) is asked by the
- * meta group, with {@link #overlaps}.
+ * <p>The meta group runs the checks that involve other streams (names, subjects, an account's stream count), using
+ * {@link #overlaps}.
  */
 public final class StreamConfigRules {
     private static final int MAX_DESCRIPTION_SIZE = 4096;
@@ -45,7 +46,7 @@ public final class StreamConfigRules {
 
     private StreamConfigRules() {}
 
-    /** The config that a new stream gets. */
+    /** Validates and completes the config of a new stream. */
     public static Checked<StreamConfig> completeNew(StreamConfigRequest request, ServerLimits limits) {
         StreamPermissions permissions = request.raw().permissions();
         return name(request.raw())
@@ -57,14 +58,14 @@ public final class StreamConfigRules {
                 .orElseGet(() -> complete(request, limits));
     }
 
-    /** The config that an existing stream gets, as far as its present one doesn't matter: see {@link #checkUpdate}. */
+    /** Validates and completes an updated config without considering the current one, see {@link #checkUpdate}. */
     public static Checked<StreamConfig> completeUpdate(StreamConfigRequest request, ServerLimits limits) {
         return name(request.raw())
                 .<Checked<StreamConfig>>map(Checked.Refused::new)
                 .orElseGet(() -> complete(request, limits));
     }
 
-    /** Whether a stream with the first config may get the second one; both are complete. */
+    /** Validates an update from one complete config to another. */
     public static Optional<Rejected> checkUpdate(StreamConfig before, StreamConfig after) {
         StreamPermissions had = before.permissions();
         StreamPermissions gets = after.permissions();
@@ -83,7 +84,10 @@ public final class StreamConfigRules {
                 .or(() -> StreamOriginRules.checkUpdate(before, after));
     }
 
-    /** Whether the stream's consumers fit into its changed caps; names are listed sorted. */
+    /**
+     * Checks the existing consumers against the stream's new consumer limits. The error lists the names in sorted
+     * order.
+     */
     public static Optional<Rejected> checkConsumers(StreamConfig after, Collection<ConsumerConfig> consumers) {
         ConsumerLimits limits = after.consumerLimits();
         String violating = consumers.stream()
@@ -98,7 +102,7 @@ public final class StreamConfigRules {
                         JetStreamApiError.STREAM_UPDATE.with("change to limits violates consumers: " + violating));
     }
 
-    /** True where some subject belongs to both. */
+    /** Whether any subject matches both lists. */
     public static boolean overlaps(List<String> subjects, List<String> others) {
         if (Math.min(subjects.size(), others.size()) <= FEW_SUBJECTS) {
             return subjects.stream()
@@ -110,7 +114,7 @@ public final class StreamConfigRules {
         return others.stream().anyMatch(other -> tree.overlaps(new Subject(other), any -> true));
     }
 
-    /** Whether creating the second one where the first one is changes nothing: the server's own metadata doesn't count. */
+    /** Whether creating {@code other} when {@code one} exists changes nothing. Ignores the server's metadata. */
     public static boolean isSame(StreamConfig one, StreamConfig other) {
         return one.withMetadata(ApiLevel.plain(one.metadata()))
                 .equals(other.withMetadata(ApiLevel.plain(other.metadata())));
@@ -334,7 +338,7 @@ public final class StreamConfigRules {
                 : Optional.empty();
     }
 
-    /** What an update stores once it was checked: of a sealed stream nothing goes, by age, by hand or by being replaced. */
+    /** The config to store after a validated update. Sealing disables removal by age, by request and by replacement. */
     public static StreamConfig stored(StreamConfig config) {
         return config.permissions().sealed() ? seal(config) : config;
     }
@@ -362,7 +366,7 @@ public final class StreamConfigRules {
                         permissions.allowAtomic()));
     }
 
-    /** Keys and values together, in bytes. */
+    /** The total size of the keys and values, in bytes. */
     static int sizeOf(Map<String, String> metadata) {
         return metadata.entrySet().stream()
                 .mapToInt(entry -> AssetName.sizeOf(entry.getKey()) + AssetName.sizeOf(entry.getValue()))

@@ -16,13 +16,19 @@ import io.tidemark.stream.model.subject.SubjectTransform;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@link StreamFeatures} ask of the rest of a config: nats-server's checks and texts. Pure functions. */
+/**
+ * Validates {@link StreamFeatures} against the rest of a config, with nats-server's checks and error texts. Pure
+ * functions.
+ */
 final class StreamFeatureRules {
     private static final long MIN_MARKER_TTL_NANOS = 1_000_000_000L;
 
     private StreamFeatureRules() {}
 
-    /** Markers and schedules replace what their subject holds, and markers live for a time: both is allowed with them. */
+    /**
+     * Enables the permissions that features imply: delete markers and schedules need rollups, and markers also need
+     * message TTLs.
+     */
     static StreamPermissions fill(StreamPermissions given, StreamFeatures features) {
         boolean hasMarkers = features.deleteMarkerTtlNanos() > 0;
         boolean rollsUp = (hasMarkers || features.allowSchedules()) && !given.allowRollup();
@@ -56,9 +62,9 @@ final class StreamFeatureRules {
     }
 
     /**
-     * What goes before the rules of discarding.
+     * The checks that run before the discard policy checks.
      *
-     * @param raw as it was sent: what follows from the features isn't filled in
+     * @param raw the config as sent, without the settings that features imply
      */
     static Optional<Rejected> countersAndSchedules(StreamConfig raw, StreamConfig filled) {
         boolean discardsNew = filled.limits().discard() == Discard.NEW;
@@ -121,7 +127,7 @@ final class StreamFeatureRules {
                                 + republish.destination() + "' not valid"));
     }
 
-    /** Whether a stream with the first config may get the second one. */
+    /** Validates an update of the features. */
     static Optional<Rejected> checkUpdate(StreamFeatures before, StreamFeatures after) {
         return refuseIf(
                         before.allowCounter() != after.allowCounter(),
@@ -137,11 +143,11 @@ final class StreamFeatureRules {
         if (features.allowBatched()) {
             return 4;
         }
-        boolean isSecond = permissions.allowAtomic()
+        boolean needsLevel2 = permissions.allowAtomic()
                 || features.allowCounter()
                 || features.allowSchedules()
                 || features.persistMode() == PersistMode.ASYNC;
-        return isSecond ? 2 : permissions.allowMessageTtl() ? 1 : 0;
+        return needsLevel2 ? 2 : permissions.allowMessageTtl() ? 1 : 0;
     }
 
     private static Optional<Rejected> refuseIf(boolean wrong, String text) {

@@ -4,15 +4,15 @@ import io.tidemark.stream.model.subject.SubjectTransform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream does with its messages beyond keeping them.
+ * A stream's optional message-processing features.
  *
- * @param deleteMarkerTtlNanos how long a marker stays where a subject's last message went by age; 0: there are none
- * @param transform changes the subjects of what is published; null where nothing is configured
- * @param republish where stored messages are published again; null for nowhere
+ * @param deleteMarkerTtlNanos the TTL of the marker left when a subject's last message expires; 0 disables markers
+ * @param transform rewrites the subjects of published messages; null if not configured
+ * @param republish where stored messages are republished; null if not configured
  * @param allowCounter each subject is a counter, and messages are increments ({@code Nats-Incr})
- * @param allowSchedules messages may be published later, or again and again ({@code Nats-Schedule})
+ * @param allowSchedules messages may be scheduled for delayed or recurring publication ({@code Nats-Schedule})
  * @param allowBatched publishers may send batches with flow control (reply subjects that end in {@code $FI})
- * @param persistMode as asked for; shown again
+ * @param persistMode as requested; only reported back
  */
 public record StreamFeatures(
         long deleteMarkerTtlNanos,
@@ -25,20 +25,23 @@ public record StreamFeatures(
     public static final StreamFeatures NONE =
             new StreamFeatures(0, null, null, false, false, false, PersistMode.DEFAULT);
 
-    /** When nats-server writes a message. Here it is on the disks of a majority before it is acknowledged, in both modes. */
+    /**
+     * The persist mode of nats-server. In both modes, Tidemark writes a message to the disks of a majority before
+     * acknowledging it.
+     */
     public enum PersistMode {
         DEFAULT,
         ASYNC
     }
 
     /**
-     * Publish what was stored again.
+     * The settings for republishing stored messages.
      *
-     * @param source which stored subjects; empty for all
-     * @param headersOnly without the payload
+     * @param source the stored subjects to republish; empty for all
+     * @param headersOnly whether to omit the payload
      */
     public record Republish(String source, String destination, boolean headersOnly) {
-        /** What its subjects become. */
+        /** The transform from stored to republished subjects. */
         public SubjectTransform transform() {
             return new SubjectTransform(source, destination);
         }

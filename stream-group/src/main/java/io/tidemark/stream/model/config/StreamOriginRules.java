@@ -20,17 +20,23 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link StreamOrigins} ask of the rest of a config: nats-server's checks and texts. Pure functions. */
+/**
+ * Validates {@link StreamOrigins} against the rest of a config, with nats-server's checks and error texts. Pure
+ * functions.
+ */
 public final class StreamOriginRules {
-    /** A stream that is being restored has a subject that begins like this, and no other one. */
+    /** A stream that is being restored has a single placeholder subject with this prefix. */
     public static final String HOLDING_SUBJECTS = "_RESTORE.";
 
-    /** The holding subjects since format 6. Restores that stand in older logs have others, and are applied as they were. */
+    /**
+     * The placeholder prefix since format 6. Restores in older logs use other placeholders and keep their old
+     * behaviour.
+     */
     public static final String FILLING_SUBJECTS = HOLDING_SUBJECTS + "filling.";
 
     private StreamOriginRules() {}
 
-    /** The raw config is needed for what would be filled in otherwise. */
+    /** The raw config is needed to distinguish given values from defaults. */
     static Optional<Rejected> check(StreamConfig raw, StreamConfig filled) {
         StreamSource mirror = filled.origins().mirror();
         return mirror == null ? sources(filled) : mirror(raw, filled, mirror);
@@ -106,7 +112,7 @@ public final class StreamOriginRules {
         return !source.filterSubject().isEmpty() && !source.transforms().isEmpty();
     }
 
-    /** Where to begin, and with which subjects, is the consumer's own business. */
+    /** A source with its own consumer must not set a start position or filter, because the consumer defines those. */
     private static Optional<Rejected> consumer(StreamSource source, JetStreamApiError error) {
         StreamSource.SourceConsumer consumer = source.consumer();
         return refuseIf(
@@ -168,7 +174,7 @@ public final class StreamOriginRules {
         return Optional.empty();
     }
 
-    /** After all other checks. */
+    /** Validates the filter subjects. Runs after all other checks. */
     static Optional<Rejected> filters(StreamOrigins origins) {
         StreamSource mirror = origins.mirror();
         return mirror == null
@@ -185,11 +191,11 @@ public final class StreamOriginRules {
     }
 
     /**
-     * What depends on the streams that are copied, where they are known: their messages must fit, and a mirror answers direct
-     * gets where its origin does.
+     * Applies the rules that depend on the origin streams, if known: their messages must fit the maximum message size,
+     * and a mirror serves direct gets if its origin does.
      *
-     * @param config complete
-     * @param find the account's stream of a name; null where there is none
+     * @param config a complete config
+     * @param find looks up the account's stream by name; returns null if there is none
      */
     public static Checked<StreamConfig> completeBeside(
             StreamConfig config, boolean isPedantic, Function<String, @Nullable StreamConfig> find) {
@@ -217,7 +223,7 @@ public final class StreamOriginRules {
                 config.withPermissions(config.permissions().withMirrorDirect(isDirect)));
     }
 
-    /** Only a stream that copies itself shows here; longer ways round are the account's. */
+    /** Detects only a stream that copies itself. Longer cycles are checked against the account's other streams. */
     private static Optional<Rejected> cycle(StreamConfig filled, List<StreamSource> sources) {
         boolean isOwn = sources.stream()
                 .anyMatch(source -> source.external() == null && source.name().equals(filled.name()));
@@ -225,24 +231,24 @@ public final class StreamOriginRules {
     }
 
     /**
-     * Refuses a stream whose messages would come back to it through others. As nats-server, it lets pass a way whose last part
-     * has a filter.
+     * Rejects a stream whose messages would return to it through other streams. Like nats-server, allows a cycle whose
+     * last edge has a filter.
      *
-     * @param find the account's stream of a name; null where there is none
+     * @param find looks up the account's stream by name; returns null if there is none
      */
     public static Optional<Rejected> refuseCycle(StreamConfig config, Function<String, @Nullable StreamConfig> find) {
-        boolean isCycle = new Ways(config, find).leadBack();
+        boolean isCycle = new SourceGraph(config, find).leadBack();
         return refuseIf(isCycle, JetStreamApiError.STREAM_INVALID_CONFIG.with("detected cycle"));
     }
 
-    /** The ways on which messages come to a stream. */
-    private static final class Ways {
+    /** The graph of mirrors and sources that feed a stream. */
+    private static final class SourceGraph {
         private final StreamConfig to;
         private final Function<String, @Nullable StreamConfig> find;
         private final Set<String> inFlight = new HashSet<>();
         private final Set<String> done = new HashSet<>();
 
-        private Ways(StreamConfig to, Function<String, @Nullable StreamConfig> find) {
+        private SourceGraph(StreamConfig to, Function<String, @Nullable StreamConfig> find) {
             this.to = to;
             this.find = find;
         }
@@ -281,7 +287,9 @@ public final class StreamOriginRules {
         }
     }
 
-    /** A mirror may become an ordinary stream, and nothing else; only a stream that was being restored becomes a mirror. */
+    /**
+     * A mirror may only be changed into an ordinary stream. Only a stream that was being restored may become a mirror.
+     */
     static Optional<Rejected> checkUpdate(StreamConfig before, StreamConfig after) {
         StreamSource mirror = after.origins().mirror();
         boolean isRestored = before.subjects().stream().anyMatch(subject -> subject.startsWith(HOLDING_SUBJECTS));

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a stream's messages come from, beside publishers.
+ * A stream's mirror or sources.
  *
- * @param mirror the stream is a copy of this one, sequences and times included; null where it is none
- * @param sources these streams' messages are stored here too, in the order in which they come
+ * @param mirror the stream to copy exactly, including sequences and timestamps; null if this stream is not a mirror
+ * @param sources the streams whose messages are also stored here, in order of arrival
  */
 public record StreamOrigins(@Nullable StreamSource mirror, List<StreamSource> sources) {
     public static final StreamOrigins NONE = new StreamOrigins(null, List.of());

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Which nodes may carry a stream.
+ * Restricts the nodes that may host a stream.
  *
- * @param cluster empty for whichever
- * @param tags that a node must have, or with {@code !} in front, must not have
+ * @param cluster empty for any
+ * @param tags tags that a node must have, or must not have if prefixed with {@code !}
  */
 public record StreamPlacement(String cluster, List<String> tags) {
     public static final StreamPlacement ANYWHERE = new StreamPlacement("", List.of());
@@ -16,7 +16,7 @@ public record StreamPlacement(String cluster, List<String> tags) {
         tags = List.copyOf(tags);
     }
 
-    /** The same with further tags. */
+    /** A copy with additional tags. */
     public StreamPlacement and(List<String> more) {
         return new StreamPlacement(
                 cluster, Stream.concat(tags.stream(), more.stream()).toList());

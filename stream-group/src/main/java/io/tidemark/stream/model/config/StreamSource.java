@@ -6,14 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that another one copies messages from.
+ * A stream that a mirror or source copies messages from.
  *
- * @param startSequence the first message that is copied; 0: by time, or from the beginning
- * @param startTimeNanos what was stored before isn't copied; 0: by sequence, or from the beginning
- * @param filterSubject only these; empty for all
- * @param transforms only what one of them takes, under the subject that it gives; none: all, as they are
- * @param external how another account's stream is reached; null where it is of the same account
- * @param consumer through which the messages come, so that they count as acked once they are stored here; null: they are read
+ * @param startSequence the first sequence to copy; 0 to start by time or from the beginning
+ * @param startTimeNanos earlier messages are not copied; 0 to start by sequence or from the beginning
+ * @param filterSubject the subjects to copy; empty for all
+ * @param transforms only messages that match a transform are copied, with the transformed subject; if empty, all are
+ *     copied unchanged
+ * @param external how to reach a stream in another account; null for the same account
+ * @param consumer the consumer that delivers the messages, which count as acked once stored here; null if the messages
+ *     are read directly
  */
 public record StreamSource(
         String name,
@@ -27,7 +29,7 @@ public record StreamSource(
         transforms = List.copyOf(transforms);
     }
 
-    /** A source of the same account. */
+    /** A source in the same account. */
     public StreamSource(
             String name,
             long startSequence,
@@ -38,17 +40,17 @@ public record StreamSource(
     }
 
     /**
-     * Another account's API, as it is imported here.
+     * Another account's API, as imported into this account.
      *
-     * @param api stands here for what is {@code $JS.API} there
-     * @param deliver under which nats-server has messages delivered; shown again
+     * @param api the local prefix that maps to the other account's {@code $JS.API}
+     * @param deliver nats-server's delivery prefix; only reported back
      */
     public record External(String api, String deliver) {}
 
     /**
-     * A consumer of the other stream, acked by flow control, that somebody made for this.
+     * A user-created consumer on the origin stream that feeds this source and is acked by flow control.
      *
-     * @param deliverSubject to which it sends
+     * @param deliverSubject the consumer's deliver subject
      */
     public record SourceConsumer(String name, String deliverSubject) {}
 
@@ -60,7 +62,7 @@ public record StreamSource(
         return filterSubject.isEmpty() ? List.of() : List.of(filterSubject);
     }
 
-    /** Tells a stream's sources apart; where one begins doesn't matter. */
+    /** Identifies the source among a stream's sources. The start position is not part of the key. */
     public String key() {
         StringBuilder key = new StringBuilder(name).append(' ').append(filterSubject);
         for (SubjectTransform transform : transforms) {

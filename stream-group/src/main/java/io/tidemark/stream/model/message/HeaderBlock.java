@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raw header blocks: {@code NATS/1.0}, a line {@code Name: value} for each header, an empty line. Names are case-sensitive.
- * An empty block has no headers.
+ * Reads and edits raw header blocks: {@code NATS/1.0}, one {@code Name: value} line per header, then an empty line.
+ * Names are case-sensitive. An empty block has no headers.
  */
 public final class HeaderBlock {
     private static final String VERSION = "NATS/1.0\r\n";
@@ -17,7 +17,7 @@ public final class HeaderBlock {
 
     private HeaderBlock() {}
 
-    /** The first value of the header, without blanks around it; null where it isn't there. */
+    /** The header's first value, trimmed; null if the header is absent. */
     public static @Nullable String value(Bytes block, String name) {
         for (String line : lines(block)) {
             if (isOf(line, name)) {
@@ -27,19 +27,22 @@ public final class HeaderBlock {
         return null;
     }
 
-    /** Whether it ends with an empty line. Nobody checks that of a client's block, and lines that are added cut another one short. */
+    /**
+     * Whether the block ends with an empty line. Client blocks are not checked for this, and appending lines to an
+     * unterminated block truncates its last line.
+     */
     public static boolean isTerminated(Bytes block) {
         return block.slice(Math.max(0, block.size() - 2 * END.length()), block.size())
                 .utf8()
                 .equals(END + END);
     }
 
-    /** The block with one header more. */
+    /** Returns the block with a header appended. */
     public static Bytes with(Bytes block, String name, String value) {
         return withLines(block, name + ": " + value + END);
     }
 
-    /** The block with more lines behind its own, each of which is ended by CRLF. */
+    /** Returns the block with lines appended. Each line must end with CRLF. */
     public static Bytes withLines(Bytes block, String lines) {
         BytesWriter writer = new BytesWriter(block.size() + lines.length() + 16);
         if (block.size() < END.length()) {
@@ -50,7 +53,7 @@ public final class HeaderBlock {
         return writer.utf8(lines + END).toBytes();
     }
 
-    /** The block with this value in the place of the header's first one. */
+    /** Returns the block with the header's first value replaced. */
     public static Bytes replace(Bytes block, String name, String value) {
         StringBuilder text = new StringBuilder(VERSION);
         boolean isReplaced = false;
@@ -62,7 +65,7 @@ public final class HeaderBlock {
         return Bytes.utf8(text.append(END).toString());
     }
 
-    /** The block without the headers whose names pass; empty where none is left. */
+    /** Returns the block without the headers whose names match; empty if none remains. */
     public static Bytes without(Bytes block, Predicate<String> names) {
         StringBuilder text = new StringBuilder(VERSION);
         for (String line : lines(block)) {

@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as they travel from a publisher's socket to the disk: one flat layout that is built once by the gateway and
- * never encoded again.
+ * A batch of messages in one flat layout. The gateway builds the block once, and the bytes travel from the publisher's
+ * socket to disk without being encoded again.
  *
  * <pre>
  *   block    version (1) | checksum (4, CRC32C of all that follows) | count (4) | record* | time*
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   time     when the message was stored (8, nanoseconds since the epoch); only in version 2
  * </pre>
  *
- * Version 1 is what publishers send: the stream says when it stored them, and all have that time. Version 2 holds messages
- * that were stored somewhere else before, each at its own time. Headers are the raw block, from {@code NATS/1.0} to the empty line; size 0 means none. Records are found by walking;
- * {@link Walk} does it without copying. Immutable.
+ * Version 1 holds published messages, which share one timestamp that the stream assigns. Version 2 holds messages that
+ * were first stored elsewhere, each with its own timestamp. Headers are the raw block, from {@code NATS/1.0} to the
+ * empty line; size 0 means none. {@link Walk} iterates over the records without copying. Immutable.
  */
 public final class MessageBlock {
     private static final int VERSION = 1;
@@ -32,7 +32,7 @@ public final class MessageBlock {
     private final int count;
     private final boolean isTimed;
 
-    /** Where each record begins, once somebody looked for one. */
+    /** The offset of each record, computed on the first random access. */
     private volatile int @Nullable [] positions;
 
     private MessageBlock(Bytes bytes, int count, boolean isTimed) {
@@ -41,7 +41,7 @@ public final class MessageBlock {
         this.isTimed = isTimed;
     }
 
-    /** Throws {@link IllegalArgumentException} where the version or the checksum is wrong. */
+    /** Throws {@link IllegalArgumentException} if the version or the checksum is wrong. */
     public static MessageBlock parse(Bytes bytes) {
         BytesReader reader = new BytesReader(bytes);
         int version = reader.u8();
@@ -66,7 +66,7 @@ public final class MessageBlock {
         return count;
     }
 
-    /** Whether each message has a time of its own. */
+    /** Whether each message has its own timestamp. */
     public boolean isTimed() {
         return isTimed;
     }
@@ -75,7 +75,7 @@ public final class MessageBlock {
         return new Walk();
     }
 
-    /** A walk that stands on the record of this index. The first such call walks through all of them. */
+    /** A walk positioned at the record with this index. The first call scans all records. */
     public Walk walkTo(int index) {
         int[] known = positions;
         if (known == null) {
@@ -99,7 +99,7 @@ public final class MessageBlock {
         return (int) crc.getValue();
     }
 
-    /** Visits the records in order. One thread. */
+    /** Iterates over the records in order. Not thread-safe. */
     public final class Walk {
         private int next = PREFIX;
         private int index = -1;
@@ -108,7 +108,7 @@ public final class MessageBlock {
 
         private Walk() {}
 
-        /** Moves on; false after the last one. */
+        /** Advances to the next record; returns false after the last one. */
         public boolean next() {
             if (index + 1 >= count) {
                 return false;
@@ -133,7 +133,7 @@ public final class MessageBlock {
             return Bytes.wrap(bytes.array(), at + RECORD_PREFIX, subjectSize());
         }
 
-        /** The raw header block; empty where there is none. */
+        /** The raw header block; empty if there is none. */
         public Bytes headers() {
             return Bytes.wrap(bytes.array(), at + RECORD_PREFIX + subjectSize(), headerSize());
         }
@@ -155,7 +155,7 @@ public final class MessageBlock {
             return size - RECORD_PREFIX - subjectSize() - headerSize();
         }
 
-        /** When the message was stored: its own time, or {@code shared} where the block has none. */
+        /** The message's timestamp, or {@code shared} if the block has no per-message timestamps. */
         public long timeNanos(long shared) {
             if (!isTimed) {
                 return shared;
@@ -164,7 +164,7 @@ public final class MessageBlock {
             return (long) i32(from) << 32 | i32(from + 4) & 0xffffffffL;
         }
 
-        /** The record as it stands in the block, for {@link Builder#addRecord}. */
+        /** The encoded record, for {@link Builder#addRecord}. */
         public Bytes record() {
             return Bytes.wrap(bytes.array(), at, size);
         }
@@ -211,20 +211,20 @@ public final class MessageBlock {
             return this;
         }
 
-        /** Says when the message that was added last was stored. For all of a block's messages, or for none. */
+        /** Sets the timestamp of the message added last. Must be called for all of a block's messages or for none. */
         public Builder at(long timeNanos) {
             times.i64(timeNanos);
             return this;
         }
 
-        /** Takes a record over from another block. */
+        /** Copies an encoded record from another block. */
         public Builder addRecord(Bytes record) {
             writer.bytes(record);
             count++;
             return this;
         }
 
-        /** Ends the block; the builder must not be used after it. */
+        /** Completes the block. The builder must not be used afterwards. */
         public MessageBlock build() {
             boolean isTimed = times.size() > 0;
             if (isTimed) {

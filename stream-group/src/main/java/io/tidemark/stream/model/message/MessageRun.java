@@ -3,11 +3,11 @@ package io.tidemark.stream.model.message;
 import io.tidemark.storage.Bytes;
 
 /**
- * Messages in a row for the same subscribers, each part of them in the bytes that a client gets: nothing has to be decoded to
- * pass them on. Owned by the thread that reads them.
+ * Iterates over consecutive messages for the same subscribers. Each field is in the bytes that a client receives, so
+ * forwarding needs no decoding. Owned by the thread that reads the messages.
  */
 public interface MessageRun {
-    /** Goes to the next message, which the caller has to deliver. False where the run ends. */
+    /** Advances to the next message, which the caller must then deliver. Returns false at the end of the run. */
     boolean next();
 
     Bytes subject();
@@ -20,6 +20,6 @@ public interface MessageRun {
 
     Bytes payload();
 
-    /** The size of the messages that it has gone to. */
+    /** The total size of the messages consumed so far. */
     long takenBytes();
 }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a message that a stream has of a source stood: its header {@code Nats-Stream-Source}, as nats-server writes it.
+ * The {@code Nats-Stream-Source} header in nats-server's format, which records where a sourced message came from.
  *
- * @param stream the origin's name, and which way leads to it where that is another account's or a consumer's
- * @param filters what the source takes, separated by form feeds
- * @param destinations what that becomes, likewise
- * @param subject that the message had there; empty in older forms, which lack what follows the sequence
- * @param origin tells the origin from others that had its name before; empty where it isn't known
+ * @param stream the origin's name, with a hash suffix if the source is external or uses its own consumer
+ * @param filters the source's filter subjects, separated by form feeds
+ * @param destinations the transform destinations, separated likewise
+ * @param subject the message's original subject; empty in older formats, which end after the sequence
+ * @param origin distinguishes the origin from earlier streams of the same name; empty if unknown
  */
 public record SourceHeader(
         String stream, long sequence, String filters, String destinations, String subject, String origin) {
@@ -47,7 +47,7 @@ public record SourceHeader(
                                 .toList());
     }
 
-    /** Empty where the header's value is none that a server writes. */
+    /** Returns empty if the value is not in a format that a server writes. */
     public static Optional<SourceHeader> parse(String value) {
         String[] parts = value.split(" ", -1);
         if (parts.length < 2 || !parts[1].matches("[0-9]{1,18}")) {

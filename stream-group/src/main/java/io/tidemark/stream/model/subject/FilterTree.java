@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Who wants which subject: finds those whose filters take one without asking all of them. Whoever takes every subject is
- * kept apart. Nothing recurses: a subject may have thousands of tokens. One thread, or many that only read.
+ * A trie of subject filters that finds the owners whose filters match a subject without testing every filter. Owners
+ * that match all subjects are kept separately. There is no recursion, because a subject may have thousands of tokens.
+ * Safe for one thread, or for many that only read.
  */
 public final class FilterTree<T> {
     private final Set<T> all = new LinkedHashSet<>();
@@ -40,7 +41,7 @@ public final class FilterTree<T> {
         }
     }
 
-    /** Takes back an {@link #add} with the same filter. */
+    /** Undoes an {@link #add} with the same filter. */
     public void remove(SubjectFilter filter, T owner) {
         if (filter.isAll()) {
             all.remove(owner);
@@ -71,17 +72,17 @@ public final class FilterTree<T> {
         }
     }
 
-    /** The holders of filters that take every subject. */
+    /** The owners whose filters match every subject. */
     public Set<T> all() {
         return all;
     }
 
-    /** False where nobody has a filter. */
+    /** Whether any owner has a filter that does not match every subject. */
     public boolean hasFiltered() {
         return filtered > 0;
     }
 
-    /** The holders of filters that take this literal subject, each once, without {@link #all()}. */
+    /** The distinct owners whose filters match this literal subject, excluding {@link #all()}. */
     public Set<T> filtered(String subject) {
         Set<T> found = new LinkedHashSet<>();
         find(subject, Match.LITERAL, owner -> {
@@ -91,25 +92,27 @@ public final class FilterTree<T> {
         return found;
     }
 
-    /** Whether somebody that passes takes a literal subject that this one, which may hold wildcards, takes too. */
-    public boolean overlaps(Subject subject, Predicate<? super T> whom) {
-        return all.stream().anyMatch(whom) || find(subject.text(), Match.OVERLAPS, whom);
+    /**
+     * Whether an owner accepted by {@code whom} has a filter that overlaps this subject, which may contain wildcards.
+     */
+    public boolean overlaps(Subject subject, Predicate<? super T> ownerFilter) {
+        return all.stream().anyMatch(ownerFilter) || find(subject.text(), Match.OVERLAPS, ownerFilter);
     }
 
-    /** Whether somebody that passes has one filter that takes all that this subject takes. */
-    public boolean covers(Subject subject, Predicate<? super T> whom) {
-        return all.stream().anyMatch(whom) || find(subject.text(), Match.COVERS, whom);
+    /** Whether an owner accepted by {@code whom} has a single filter subject that covers this subject entirely. */
+    public boolean covers(Subject subject, Predicate<? super T> ownerFilter) {
+        return all.stream().anyMatch(ownerFilter) || find(subject.text(), Match.COVERS, ownerFilter);
     }
 
-    /** What a wildcard in the subject that is looked for means. */
+    /** How wildcards in the searched subject are interpreted. */
     private enum Match {
         LITERAL,
         OVERLAPS,
         COVERS
     }
 
-    /** Shows the owners of the filters that match until one passes. Goes down one level for each token. */
-    private boolean find(String subject, Match match, Predicate<? super T> whom) {
+    /** Tests the owners of matching filters until {@code whom} accepts one. Descends one level per token. */
+    private boolean find(String subject, Match match, Predicate<? super T> ownerFilter) {
         List<Node<T>> level = List.of(root);
         for (int from = 0; from <= subject.length() && !level.isEmpty(); ) {
             int dot = subject.indexOf('.', from);
@@ -120,7 +123,7 @@ public final class FilterTree<T> {
             List<Node<T>> next = new ArrayList<>(2);
             for (Node<T> node : level) {
                 Node<T> rest = node.children.get(">");
-                if (rest != null && rest.hasOwner(whom)) {
+                if (rest != null && rest.hasOwner(ownerFilter)) {
                     return true;
                 }
                 if (takesAny) {
@@ -130,23 +133,23 @@ public final class FilterTree<T> {
                 }
             }
             if (isRest) {
-                return isAnyBelow(next, whom);
+                return isAnyBelow(next, ownerFilter);
             }
             level = next;
         }
         for (Node<T> node : level) {
-            if (node.hasOwner(whom)) {
+            if (node.hasOwner(ownerFilter)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static <T> boolean isAnyBelow(List<Node<T>> tops, Predicate<? super T> whom) {
+    private static <T> boolean isAnyBelow(List<Node<T>> tops, Predicate<? super T> ownerFilter) {
         Deque<Node<T>> left = new ArrayDeque<>(tops);
         while (!left.isEmpty()) {
             Node<T> node = left.pop();
-            if (node.hasOwner(whom)) {
+            if (node.hasOwner(ownerFilter)) {
                 return true;
             }
             node.children.values().forEach(left::push);
@@ -154,7 +157,7 @@ public final class FilterTree<T> {
         return false;
     }
 
-    /** A token of the filters. */
+    /** A trie node for one filter token. */
     private static final class Node<T> {
         private final Map<String, Node<T>> children = new HashMap<>();
         private final Set<T> owners = new LinkedHashSet<>();
@@ -170,9 +173,9 @@ public final class FilterTree<T> {
             }
         }
 
-        private boolean hasOwner(Predicate<? super T> whom) {
+        private boolean hasOwner(Predicate<? super T> ownerFilter) {
             for (T owner : owners) {
-                if (whom.test(owner)) {
+                if (ownerFilter.test(owner)) {
                     return true;
                 }
             }

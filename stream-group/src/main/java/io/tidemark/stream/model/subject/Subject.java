@@ -1,12 +1,13 @@
 package io.tidemark.stream.model.subject;
 
 /**
- * A subject that may hold wildcards: {@code *} stands for one token, a last {@code >} for one or more. Immutable.
+ * A subject that may contain wildcards: {@code *} matches one token, and a final {@code >} matches one or more.
+ * Immutable.
  *
  * @param text tokens joined by dots
  */
 public record Subject(String text) {
-    /** Throws {@link IllegalArgumentException} where {@link #isValid} says no. */
+    /** Throws {@link IllegalArgumentException} unless {@link #isValid} accepts the text. */
     public static Subject parse(String text) {
         if (!isValid(text)) {
             throw new IllegalArgumentException("invalid subject: " + text);
@@ -14,7 +15,7 @@ public record Subject(String text) {
         return new Subject(text);
     }
 
-    /** Non-empty tokens without blanks, tabs, line ends; {@code >} only as the last one. */
+    /** Whether all tokens are non-empty and free of whitespace, and {@code >} is only the last token. */
     public static boolean isValid(String text) {
         int start = 0;
         for (int i = 0; i <= text.length(); i++) {
@@ -38,7 +39,7 @@ public record Subject(String text) {
         return isValid(text) && !hasWildcard(text);
     }
 
-    /** True where some token is {@code *} or {@code >}. */
+    /** Whether any token is {@code *} or {@code >}. */
     public static boolean hasWildcard(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -51,7 +52,7 @@ public record Subject(String text) {
         return false;
     }
 
-    /** True where this covers the literal subject. */
+    /** Whether this subject matches the literal subject. */
     public boolean matches(String literal) {
         int p = 0;
         int s = 0;
@@ -78,17 +79,17 @@ public record Subject(String text) {
         }
     }
 
-    /** True where some literal subject is covered by both. */
+    /** Whether some literal subject matches both. */
     public boolean overlaps(Subject other) {
         return compare(other, true);
     }
 
-    /** True where every subject that {@code other} covers is covered by this one. */
+    /** Whether this subject matches every subject that {@code other} matches. */
     public boolean covers(Subject other) {
         return hasWildcard(text) ? compare(other, false) : text.equals(other.text);
     }
 
-    /** @param isMutual whether the other one's wildcards take this one's tokens, too */
+    /** @param isMutual whether the other subject's wildcards also match this subject's tokens */
     private boolean compare(Subject other, boolean isMutual) {
         int mine = 0;
         int theirs = 0;

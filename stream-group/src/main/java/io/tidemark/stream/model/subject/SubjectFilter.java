@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which subjects pass: any of some subjects that may hold wildcards; none given means all. Immutable, any thread. */
+/**
+ * A filter that matches any of a list of subjects, which may contain wildcards. An empty list matches all subjects.
+ * Immutable and thread-safe.
+ */
 public final class SubjectFilter {
     public static final SubjectFilter ALL = new SubjectFilter(List.of());
 
@@ -15,7 +18,7 @@ public final class SubjectFilter {
     private final Set<String> literals;
     private final List<Subject> wildcards;
 
-    /** The same wildcards, if they are too many to try one by one. */
+    /** The same wildcards as a trie, if there are too many to test one by one. */
     private final @Nullable FilterTree<Subject> tree;
 
     private SubjectFilter(List<Subject> subjects) {
@@ -30,7 +33,7 @@ public final class SubjectFilter {
         tree = wildcards.size() > FEW_WILDCARDS ? tree(wildcards) : null;
     }
 
-    /** Each subject is the owner of its own filter. */
+    /** Builds a trie in which each subject is the owner of its own filter. */
     public static FilterTree<Subject> tree(List<Subject> subjects) {
         FilterTree<Subject> tree = new FilterTree<>();
         subjects.forEach(subject -> tree.add(of(subject.text()), subject));
@@ -51,17 +54,17 @@ public final class SubjectFilter {
         return subjects.isEmpty();
     }
 
-    /** False where it names its subjects one by one, and where all pass. */
+    /** False if the filter has only literal subjects, or matches all subjects. */
     public boolean hasWildcard() {
         return !wildcards.isEmpty();
     }
 
-    /** Empty where all pass. */
+    /** Empty if the filter matches all subjects. */
     public List<Subject> subjects() {
         return subjects;
     }
 
-    /** True for a literal subject that passes. */
+    /** Whether the filter matches a literal subject. */
     public boolean matches(String subject) {
         if (subjects.isEmpty() || literals.contains(subject)) {
             return true;
@@ -81,7 +84,7 @@ public final class SubjectFilter {
         return false;
     }
 
-    /** True if one of its subjects takes all that this one, which may hold wildcards, takes. */
+    /** Whether one of the filter's subjects entirely covers this subject, which may contain wildcards. */
     public boolean covers(Subject subject) {
         return isAll()
                 || literals.contains(subject.text())

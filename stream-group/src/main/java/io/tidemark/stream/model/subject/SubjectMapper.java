@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled {@link SubjectTransform}. A token of the destination is literal, {@code >} (what the source's {@code >} took),
- * or a function of what the source's {@code *} took, by number from 1: {@code $2}, {@code {{wildcard(2)}}},
- * {@code {{partition(10,1,2)}}}, {@code {{split(1,-)}}}, {@code {{slicefromleft(1,3)}}} and so on. Immutable; equal to
- * those with the same source and destination.
+ * A compiled {@link SubjectTransform}. Each destination token is a literal, {@code >} (the tokens that the source's
+ * {@code >} matched), or a function of the tokens that the source's {@code *} wildcards matched, numbered from 1:
+ * {@code $2}, {@code {{wildcard(2)}}}, {@code {{partition(10,1,2)}}}, {@code {{split(1,-)}}}, {@code
+ * {{slicefromleft(1,3)}}} and so on. Immutable; mappers with the same source and destination are equal.
  */
 public final class SubjectMapper {
     private static final Pattern CALL = Pattern.compile("\\{\\{\\s*(\\w+)\\s*\\((.*)\\)\\s*}}");
@@ -37,7 +37,7 @@ public final class SubjectMapper {
         String of(String[] tokens, IntUnaryOperator random);
     }
 
-    /** What is wrong with a destination, as nats-server says it. */
+    /** An invalid destination, with nats-server's error text. */
     private static final class Problem extends Exception {
         private Problem(String text) {
             super(text, null, false, false);
@@ -48,7 +48,7 @@ public final class SubjectMapper {
         }
     }
 
-    /** What is wrong with the destination; empty where it can be made from the source, which must be valid. */
+    /** The error in the destination; empty if the destination is valid for the source. The source must be valid. */
     public static Optional<String> problem(SubjectTransform transform) {
         try {
             parse(sourceOf(transform), transform.destination());
@@ -58,7 +58,9 @@ public final class SubjectMapper {
         }
     }
 
-    /** The transform's mapper; empty where it has no destination. Throws where {@link #problem} finds one. */
+    /**
+     * The transform's mapper; empty if the transform has no destination. Throws if {@link #problem} reports an error.
+     */
     public static Optional<SubjectMapper> of(SubjectTransform transform) {
         if (transform.destination().isEmpty()) {
             return Optional.empty();
@@ -70,20 +72,20 @@ public final class SubjectMapper {
         }
     }
 
-    /** The source, {@code >} where it is left out. */
+    /** The source, or {@code >} if omitted. */
     public static String sourceOf(SubjectTransform transform) {
         return transform.source().isEmpty() ? ">" : transform.source();
     }
 
-    /** Whether the literal subject is one that this changes. */
+    /** Whether the transform applies to this literal subject. */
     public boolean matches(String subject) {
         return source.matches(subject);
     }
 
     /**
-     * The subject's new name; itself where the source doesn't match.
+     * The transformed subject; unchanged if the source does not match.
      *
-     * @param random draws from 0 to below its argument
+     * @param random returns a value from 0 (inclusive) to its argument (exclusive)
      */
     public String map(String subject, IntUnaryOperator random) {
         if (!source.matches(subject)) {
@@ -134,7 +136,7 @@ public final class SubjectMapper {
         return new SubjectMapper(new Subject(source), destination, parts);
     }
 
-    /** Blanks may stand in functions only. */
+    /** Whitespace is allowed only inside functions. */
     private static boolean isWhole(String destination) {
         return Subject.isValid(destination.replaceAll("\\{\\{[^}]*}}", "x"));
     }
@@ -160,7 +162,7 @@ public final class SubjectMapper {
         }
         String name = call.group(1);
         String[] arguments = call.group(2).split(",", -1);
-        // Each word may begin with a small letter or a capital.
+        // Each word of a function name may start in lower or upper case.
         String function = name.chars().noneMatch(c -> c >= 'a' && c <= 'z') ? "" : Text.toLowerCase(name);
         return switch (function) {
             case "wildcard" -> {
@@ -238,7 +240,10 @@ public final class SubjectMapper {
         }
     }
 
-    /** Which token the source's wildcard of this number is. nats-server takes the first token for numbers below 1. */
+    /**
+     * The token index of the source's wildcard with this number. Like nats-server, uses the first token for numbers
+     * below 1.
+     */
     private static int place(String argument, int[] wildcards, String token) throws Problem {
         int number = number(argument, token);
         if (wildcards.length == 0) {
@@ -270,7 +275,7 @@ public final class SubjectMapper {
         };
     }
 
-    /** A first piece, and as many of {@code size} as there are. */
+    /** Splits a token into a piece of length {@code first}, followed by pieces of length {@code size}. */
     private static String slice(String token, int first, int size) {
         StringBuilder sliced = new StringBuilder(token.substring(0, first));
         for (int at = first; at < token.length(); at += size) {

@@ -1,9 +1,9 @@
 package io.tidemark.stream.model.subject;
 
 /**
- * Gives subjects other names: see {@link SubjectMapper}, which does it.
+ * The config of a subject transform, which {@link SubjectMapper} executes.
  *
- * @param source which subjects; empty for all
- * @param destination what they become; empty for no change
+ * @param source the subjects to transform; empty for all
+ * @param destination the pattern of the new subject; empty for no change
  */
 public record SubjectTransform(String source, String destination) {}

@@ -8,8 +8,8 @@ import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.Text;
@@ -29,7 +29,7 @@ import io.tidemark.stream.state.table.BlockInfo;
 import io.tidemark.stream.state.table.DueTable;
 import io.tidemark.stream.state.table.Limits;
 import io.tidemark.stream.state.table.StagedBatches;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -40,9 +40,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends messages to a stream: what publishers sent is judged first, each message against all before it; what the stream
- * itself makes or takes from elsewhere isn't. The accepted ones are written as one block, or as several where something
- * between them (a skipped sequence, a roll-up, a gap) has to happen in order. One command's. Hot path.
+ * Appends messages to a stream. Each published message is validated against the state that all earlier messages leave;
+ * messages that the stream generates or copies from other streams skip publish validation. Accepted messages are
+ * written as one block, or as several if something must happen in order between them (a skipped sequence, a rollup, a
+ * gap). One instance per command. Hot path.
  */
 public final class Appender {
     private static final long MAX_BLOCK_BYTES = 1 << 20;
@@ -52,22 +53,22 @@ public final class Appender {
     private final Position position;
     private final WriteBatch batch;
     private final List<StreamEffect> effects;
-    private final List<Exceptional> exceptions = new ArrayList<>();
-    private final boolean judgesTotals;
+    private final List<MessageOutcome> exceptions = new ArrayList<>();
+    private final boolean enforcesTotalsOnPublish;
     private final MessageBlock frame;
     private final Overlay overlay;
-    private final PublishValidator validate;
+    private final PublishValidator validator;
     private final StoredForm form;
     private final Eviction eviction;
     private final boolean isRepublished;
-    /** How many of the first messages the stream's account has room for. */
+    /** The number of leading messages in the frame that fit within the account's storage limit. */
     private int hasRoomFor = Integer.MAX_VALUE;
 
     private long firstAccepted;
     private int accepted;
 
     private final List<Bytes> overLimit = new ArrayList<>();
-    /** Schedules that were the last time due. */
+    /** Sequences of the schedules to remove because they fired for the last time or were cancelled. */
     private final List<Long> ended = new ArrayList<>();
 
     private @Nullable Touched near;
@@ -93,15 +94,15 @@ public final class Appender {
         this.batch = batch;
         this.effects = effects;
         config = content.config;
-        judgesTotals = Limits.judgesTotals(config);
+        enforcesTotalsOnPublish = Limits.enforcesTotalsOnPublish(config);
         overlay = new Overlay(content, batch);
-        validate = new PublishValidator(content, position, batch, overlay, PublishValidator.Scope.SINGLE);
+        validator = new PublishValidator(content, position, batch, overlay, PublishValidator.Scope.SINGLE);
         form = new StoredForm(content, position, batch);
         eviction = new Eviction(content, position, batch, effects);
         isRepublished = config.features().republish() != null;
     }
 
-    /** Takes what publishers sent: the frame's messages. */
+    /** Validates and appends the frame's published messages. */
     public FrameOutcome.Appended append(FrameOperation.Append given) {
         hasRoomFor = frame.count() - given.tooMany();
         expireIds();
@@ -111,21 +112,23 @@ public final class Appender {
             Touched subject = touch(walk);
             if (chains.isBroken(walk.index(), exceptions)) {
                 exceptions.add(
-                        new Exceptional.NotStored(walk.index(), JetStreamApiError.FAST_BATCH_UNKNOWN.rejected()));
+                        new MessageOutcome.NotStored(walk.index(), JetStreamApiError.FAST_BATCH_UNKNOWN.rejected()));
             } else if (isNearMine && !given.knowsFeatures() && PublishValidator.wasRefused(config, walk)) {
-                exceptions.add(new Exceptional.NotStored(
+                exceptions.add(new MessageOutcome.NotStored(
                         walk.index(), JetStreamApiError.STREAM_INVALID_CONFIG.with("not supported then")));
             } else if (isNearMine) {
                 take(walk, subject);
             } else {
-                exceptions.add(new Exceptional.NotMine(walk.index()));
+                exceptions.add(new MessageOutcome.NotMine(walk.index()));
             }
         }
         finish();
         return new FrameOutcome.Appended(firstAccepted, accepted, exceptions);
     }
 
-    /** Stores what the stream itself made: nobody is asked, and no subject is foreign. Limits and roll-ups hold. */
+    /**
+     * Stores messages that the stream generated, without validation or a subject check. Limits and rollups still apply.
+     */
     void appendOwn() {
         MessageBlock.Walk walk = frame.walk();
         while (walk.next()) {
@@ -135,22 +138,23 @@ public final class Appender {
     }
 
     /**
-     * Stores what other streams have stored before: only what is there already under its id is left out.
+     * Stores messages copied from a source. Only duplicates (by message ID) are skipped.
      *
-     * @return the first that there is no room for, where {@code heedsLimits}: it isn't stored, and nothing behind it
+     * @return the first message that does not fit, if {@code heedsLimits} is set; that message and all later ones are
+     *     not stored
      */
-    public @Nullable Exceptional appendTaken(boolean heedsLimits) {
+    public @Nullable MessageOutcome appendTaken(boolean heedsLimits) {
         expireIdsOfCopies();
         if (frame.count() > 0) {
             Counters.noteSourcing(content, batch);
         }
-        Exceptional refused = null;
+        MessageOutcome refused = null;
         MessageBlock.Walk walk = frame.walk();
         while (refused == null && walk.next()) {
             PublishHeaders headers = CopiedHeaders.sourced(content, walk);
-            if (!validate.isDuplicate(headers)) {
+            if (!validator.isDuplicate(headers)) {
                 Touched subject = touchCopy(walk);
-                refused = heedsLimits ? validate.validateCopy(walk, subject, headers) : null;
+                refused = heedsLimits ? validator.validateCopy(walk, subject, headers) : null;
                 if (refused == null) {
                     accept(walk, subject, headers);
                 }
@@ -161,20 +165,20 @@ public final class Appender {
     }
 
     /**
-     * Stores what consumers elsewhere gave up, all or none: then it returns why. Its headers are kept, but ask nothing of
-     * this stream.
+     * Stores dead letters from other streams, all or none. Returns the reason if none is stored. The messages' headers
+     * are kept but not interpreted.
      */
     public @Nullable Rejected appendDeadLetters() {
         MessageBlock.Walk letter = frame.walk();
-        while (content.follows(ApplyVersion.FORMAT_7) && letter.next()) {
-            if (validate.validateSize(letter) instanceof Exceptional.NotStored refused) {
+        while (content.appliesAtLeast(ApplyVersion.FORMAT_7) && letter.next()) {
+            if (validator.validateSize(letter) instanceof MessageOutcome.NotStored refused) {
                 return refused.reason();
             }
         }
         return appendWhole(walk -> PublishHeaders.NONE);
     }
 
-    /** Stores all messages of an atomic batch, or none: then it returns why. */
+    /** Stores all messages of an atomic batch or none. Returns the reason if none is stored. */
     @Nullable
     Rejected appendBatch() {
         return appendWhole(PublishHeaders::of);
@@ -193,18 +197,18 @@ public final class Appender {
     }
 
     /**
-     * Stores messages under sequences, and with the times, that they got elsewhere. A message whose place lies at or below
-     * the stream's last sequence is there already, or has gone since, and is passed over: the same messages may come again.
-     * Nothing is judged but, where {@code heedsLimits}, whether there is room.
+     * Stores messages with their original sequences and timestamps. A message at or below the stream's last sequence is
+     * already stored or has since been removed, and is skipped, so the call is idempotent. The only validation is the
+     * limit check, if {@code heedsLimits} is set.
      *
-     * @param places one sequence for each message of the frame, ascending, perhaps with gaps
-     * @param lastSequence the stream goes on behind this one at least
-     * @return the first that there is no room for: it isn't stored, and nothing behind it
+     * @param places one sequence per message of the frame, ascending, possibly with gaps
+     * @param lastSequence the stream's last sequence is raised to at least this value
+     * @return the first message that does not fit; that message and all later ones are not stored
      */
-    public @Nullable Exceptional place(List<SequenceRange> places, long lastSequence, boolean heedsLimits) {
+    public @Nullable MessageOutcome place(List<SequenceRange> places, long lastSequence, boolean heedsLimits) {
         expireIdsOfCopies();
         Counters.noteRestored(content, batch, frame);
-        Exceptional refused = null;
+        MessageOutcome refused = null;
         MessageBlock.Walk walk = frame.walk();
         for (SequenceRange range : places) {
             for (long sequence = range.first();
@@ -213,7 +217,7 @@ public final class Appender {
                 if (sequence > overlay.lastSequence()) {
                     Touched subject = touchCopy(walk);
                     PublishHeaders headers = CopiedHeaders.placed(content, walk, position.timeNanos());
-                    refused = heedsLimits ? validate.validateCopy(walk, subject, headers) : null;
+                    refused = heedsLimits ? validator.validateCopy(walk, subject, headers) : null;
                     if (refused == null) {
                         accept(walk, subject, headers, sequence);
                     }
@@ -228,20 +232,21 @@ public final class Appender {
         return refused;
     }
 
-    /** Forgets more ids than one command adds. */
+    /** Expires more deduplication rows than one command adds, so that cleanup keeps up. */
     private void expireIds() {
         content.dedup.expire(batch, position.timeNanos(), config.duplicateWindowNanos(), 2);
     }
 
     private void expireIdsOfCopies() {
-        if (content.follows(ApplyVersion.FORMAT_6)) {
+        if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             expireIds();
         }
     }
 
-    /** The stream's own transform holds for what it copies. A backup's subjects have passed it already. */
+    /** The stream's subject transform also applies to copied messages. A backup's subjects are already transformed. */
     private Touched touchCopy(MessageBlock.Walk walk) {
-        boolean isMapped = form.isMapped() && content.follows(ApplyVersion.FORMAT_6) && !config.isBeingRestored();
+        boolean isMapped =
+                form.isMapped() && content.appliesAtLeast(ApplyVersion.FORMAT_6) && !config.isBeingRestored();
         return overlay.touch(isMapped ? form.subject(walk) : walk.subjectBytes());
     }
 
@@ -251,20 +256,20 @@ public final class Appender {
             nearSubject = walk.subjectBytes();
             isNearMine = content.takes(nearSubject.utf8());
             subject = overlay.touch(form.subject(walk));
-            near = form.isMapped() ? null : subject; // a mapping may differ from message to message
+            near = form.isMapped() ? null : subject; // a transform may give each message a different subject
         }
         return subject;
     }
 
     private void take(MessageBlock.Walk walk, Touched subject) {
         PublishHeaders headers = PublishHeaders.of(walk);
-        Exceptional exception = validate.validateSize(walk);
+        MessageOutcome exception = validator.validateSize(walk);
         if (exception != null) {
             exceptions.add(exception);
         } else if (headers.batchId != null) {
             exceptions.add(hasRoom(walk) ? stage(walk, headers) : withoutRoom(walk));
         } else {
-            exception = validate.validate(walk, subject, headers);
+            exception = validator.validate(walk, subject, headers);
             if (exception != null) {
                 exceptions.add(exception);
             } else if (hasRoom(walk)) {
@@ -279,14 +284,14 @@ public final class Appender {
         return walk.index() < hasRoomFor;
     }
 
-    private static Exceptional withoutRoom(MessageBlock.Walk walk) {
-        return new Exceptional.NotStored(walk.index(), JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED.rejected());
+    private static MessageOutcome withoutRoom(MessageBlock.Walk walk) {
+        return new MessageOutcome.NotStored(walk.index(), JetStreamApiError.ACCOUNT_RESOURCES_EXCEEDED.rejected());
     }
 
-    private Exceptional stage(MessageBlock.Walk walk, PublishHeaders headers) {
+    private MessageOutcome stage(MessageBlock.Walk walk, PublishHeaders headers) {
         int index = walk.index();
         if (!config.permissions().allowAtomic()) {
-            return new Exceptional.NotStored(index, JetStreamApiError.ATOMIC_PUBLISH_DISABLED.rejected());
+            return new MessageOutcome.NotStored(index, JetStreamApiError.ATOMIC_PUBLISH_DISABLED.rejected());
         }
         StagedBatches.Step step = content.batches.take(batch, position, headers, walk, stagedZone(headers), effects);
         Rejected refusal = step.refused();
@@ -299,17 +304,17 @@ public final class Appender {
             refusal = new Appender(content, position, complete, batch, effects).appendBatch();
         }
         if (refusal != null) {
-            return new Exceptional.NotStored(index, refusal);
+            return new MessageOutcome.NotStored(index, refusal);
         }
         return complete == null
-                ? new Exceptional.Staged(index)
-                : new Exceptional.Committed(
+                ? new MessageOutcome.Staged(index)
+                : new MessageOutcome.Committed(
                         index, String.valueOf(headers.batchId), complete.count(), content.totals.lastSequence);
     }
 
-    /** A batch is judged by the entry that commits it, which doesn't carry the zones of the earlier messages. */
+    /** A batch is validated by the entry that commits it, and that entry lacks the time zones of earlier messages. */
     private @Nullable ZoneOffsets stagedZone(PublishHeaders headers) {
-        return headers.scheduleTimeZone == null || !content.follows(ApplyVersion.FORMAT_7)
+        return headers.scheduleTimeZone == null || !content.appliesAtLeast(ApplyVersion.FORMAT_7)
                 ? null
                 : content.zones
                         .known(headers.scheduleTimeZone, position.timeNanos())
@@ -320,16 +325,16 @@ public final class Appender {
         if (headers.schedule != null
                 && headers.rollup == null
                 && config.features().allowSchedules()) {
-            headers.rollup = "sub"; // a subject has one schedule
+            headers.rollup = "sub"; // a subject has at most one schedule
         }
-        // A message that nobody is interested in closes the run without an eviction.
+        // A message without consumer interest closes the run but triggers no eviction.
         boolean mayExceedLimits =
-                runCount > 0 || !overLimit.isEmpty() || accepted > 0 && content.follows(ApplyVersion.FORMAT_7);
+                runCount > 0 || !overLimit.isEmpty() || accepted > 0 && content.appliesAtLeast(ApplyVersion.FORMAT_7);
         if (rollsUp(subject, headers) && subject.wanted && mayExceedLimits) {
-            // What is beyond the limits goes before the roll-up makes room, as if the messages had come one by one.
+            // Enforce the limits before the rollup frees space, as if the messages had arrived one by one.
             closeRun();
-            if (content.follows(ApplyVersion.FORMAT_6)) {
-                overlay.write(0, position.timeNanos()); // forgets summaries that the eviction may delete
+            if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
+                overlay.write(0, position.timeNanos()); // drops summaries that the eviction may delete
                 near = null;
             }
             evict();
@@ -339,7 +344,7 @@ public final class Appender {
         }
     }
 
-    /** A roll-up of a subject without messages has nothing to do. */
+    /** A rollup of an empty subject has no effect. */
     private static boolean rollsUp(Touched subject, PublishHeaders headers) {
         return headers.rollup != null
                 && (subject.count() > 0
@@ -356,12 +361,12 @@ public final class Appender {
             overlay.remember(Bytes.utf8(headers.messageId), sequence, position.timeNanos());
         }
         if (!subject.wanted) {
-            // Nobody is interested: the sequence is used up, nothing is stored.
+            // No consumer has interest: use up the sequence and store nothing.
             closeRun();
             overlay.use(sequence, position.timeNanos());
             return;
         }
-        boolean replaces = judgesTotals && isFull(subject);
+        boolean replaces = enforcesTotalsOnPublish && isFull(subject);
         String rollup = rollsUp(subject, headers) ? headers.rollup : null;
         store(walk, subject, headers, sequence);
         if (rollup != null) {
@@ -374,10 +379,10 @@ public final class Appender {
         }
     }
 
-    /** A message that keeps the time it had elsewhere may have left the window long ago. */
+    /** A message that keeps its original timestamp may already be outside the deduplication window. */
     private boolean isInDuplicateWindow(MessageBlock.Walk walk) {
         long now = position.timeNanos();
-        long ageNanos = content.follows(ApplyVersion.FORMAT_6) ? Math.max(0, now - walk.timeNanos(now)) : 0;
+        long ageNanos = content.appliesAtLeast(ApplyVersion.FORMAT_6) ? Math.max(0, now - walk.timeNanos(now)) : 0;
         return ageNanos < config.duplicateWindowNanos();
     }
 
@@ -401,7 +406,7 @@ public final class Appender {
         BigInteger sum = form.counterAfter(walk, into, headers);
         Rewritten changed = form.rewrite(walk, into, headers, ttlNanos);
         if (sum != null) {
-            exceptions.add(new Exceptional.Counted(walk.index(), sum.toString()));
+            exceptions.add(new MessageOutcome.Counted(walk.index(), sum.toString()));
         }
         int headerSize = walk.headerSize();
         int payloadSize = walk.payloadSize();
@@ -429,7 +434,7 @@ public final class Appender {
         overlay.use(sequence, timeNanos);
         overlay.add(
                 into,
-                new Place(sequence, runFirst, size),
+                new Location(sequence, runFirst, size),
                 runCount,
                 headers.messageId == null ? Bytes.EMPTY : Bytes.utf8(headers.messageId));
         run.set(walk.index());
@@ -437,7 +442,7 @@ public final class Appender {
         runBytes += size;
     }
 
-    /** Writes what was accepted since the last block. */
+    /** Writes the messages accepted since the last block as a new block. */
     private void closeRun() {
         if (runCount == 0) {
             return;
@@ -462,10 +467,12 @@ public final class Appender {
         near = null;
     }
 
-    /** As {@link #closeRun}. What a bucket's puts replace goes at once, without a look at the index or at blocks. */
+    /**
+     * Like {@link #closeRun}, and also removes values replaced by key-value puts without reading the index or blocks.
+     */
     private void closeRunAndReplace() {
         boolean isPlain = runCount > 0 && overlay.knowsReplaced() && overLimit.isEmpty() && ended.isEmpty();
-        List<Place> replaced = isPlain ? overlay.indexLastOnly() : List.of();
+        List<Location> replaced = isPlain ? overlay.indexLastOnly() : List.of();
         closeRun();
         eviction.removeReplaced(replaced);
     }
@@ -485,7 +492,7 @@ public final class Appender {
         if (batchesExpireAt != Long.MAX_VALUE) {
             effects.add(new StreamEffect.DueAt(content.stream, batchesExpireAt));
         }
-        if (!content.totals.knowsPendingDeletes && content.follows(ApplyVersion.FORMAT_6)) {
+        if (!content.totals.knowsPendingDeletes && content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             new IncrementalRemoval(content, position, batch, effects).showPendingDeletes();
         }
         content.totals.write(batch, content.stream);
@@ -514,10 +521,10 @@ public final class Appender {
         return builder.build();
     }
 
-    /** Removes what is too much after a block was written. */
+    /** Enforces the limits after a block was written. */
     private void evict() {
         if (!overLimit.isEmpty()) {
-            // More than this frame brought is only there while a lowered limit is being carried out.
+            // The excess can be larger than this frame only while a lowered limit is still being enforced.
             eviction.limitSubjects(overLimit, Math.max(content.maxRemoved, frame.count()));
             overLimit.clear();
         }

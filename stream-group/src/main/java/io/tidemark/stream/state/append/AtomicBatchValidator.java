@@ -3,7 +3,7 @@ package io.tidemark.stream.state.append;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
-import io.tidemark.stream.command.StreamReply.Exceptional;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.StreamConfig;
@@ -12,15 +12,15 @@ import io.tidemark.stream.state.append.Overlay.Touched;
 import io.tidemark.stream.state.content.StreamContent;
 import io.tidemark.stream.state.header.PublishHeaders;
 import io.tidemark.stream.state.table.Limits;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Judges messages that are stored all or not at all, each as if those before it were stored. Changes nothing. */
+/** Validates messages that must be stored atomically, each as if the earlier ones were stored. Changes no state. */
 final class AtomicBatchValidator {
     private AtomicBatchValidator() {}
 
-    /** Null where the stream takes all of them. */
+    /** Returns null if the stream accepts all messages. */
     static @Nullable Rejected refusal(
             StreamContent content,
             Position position,
@@ -35,9 +35,9 @@ final class AtomicBatchValidator {
         while (walk.next()) {
             PublishHeaders headers = headersOf.apply(walk);
             Touched subject = trial.touch(form.subject(walk));
-            Exceptional exception = all.validate(walk, subject, headers);
+            MessageOutcome exception = all.validate(walk, subject, headers);
             if (exception != null) {
-                return exception instanceof Exceptional.NotStored refused
+                return exception instanceof MessageOutcome.NotStored refused
                         ? refused.reason()
                         : JetStreamApiError.BATCH_DUPLICATE.rejected();
             }
@@ -49,7 +49,7 @@ final class AtomicBatchValidator {
             if (subject.wanted) {
                 long size = Limits.messageBytes(
                         config.storage(), subject.subject.size(), walk.headerSize(), walk.payloadSize());
-                trial.add(subject, new Place(sequence, sequence, size), walk.index(), Bytes.EMPTY);
+                trial.add(subject, new Location(sequence, sequence, size), walk.index(), Bytes.EMPTY);
             }
         }
         return null;

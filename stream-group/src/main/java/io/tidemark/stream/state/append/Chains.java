@@ -1,11 +1,14 @@
 package io.tidemark.stream.state.append;
 
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.StreamReply.Exceptional;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import java.util.BitSet;
 import java.util.List;
 
-/** Which of a frame's {@linkplain FrameOperation.Append#chains chains} have had a message refused. One command's. */
+/**
+ * Tracks which of a frame's {@linkplain FrameOperation.Append#chains chains} have had a message refused. One instance
+ * per command.
+ */
 final class Chains {
     private final List<Integer> ofMessages;
     private final BitSet broken = new BitSet(0);
@@ -15,13 +18,13 @@ final class Chains {
         this.ofMessages = ofMessages;
     }
 
-    /** Whether a message must not be stored, by the exceptions among the frame's messages before it. */
-    boolean isBroken(int index, List<Exceptional> exceptions) {
+    /** Whether a message must be refused because an earlier message of its chain was refused. */
+    boolean isBroken(int index, List<MessageOutcome> exceptions) {
         if (ofMessages.isEmpty()) {
             return false;
         }
         while (exceptionsSeen < exceptions.size()) {
-            Exceptional exception = exceptions.get(exceptionsSeen++);
+            MessageOutcome exception = exceptions.get(exceptionsSeen++);
             int chain = ofMessages.get(exception.index());
             if (chain > FrameOperation.Append.UNCHAINED && exception.isRefusal()) {
                 broken.set(chain);

@@ -6,15 +6,15 @@ import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.state.content.StreamContent;
 import io.tidemark.stream.state.header.PublishHeaders;
 
-/** What the headers of a message that another stream has judged still ask of the stream that gets a copy of it. */
+/** Selects the publish headers that still take effect when a message is copied from another stream or a backup. */
 final class CopiedHeaders {
     private CopiedHeaders() {}
 
-    /** A source's message counts, and rolls up where this stream permits that. */
+    /** A sourced message increments counters, and rolls up only if this stream permits rollups. */
     static PublishHeaders sourced(StreamContent content, MessageBlock.Walk message) {
         PublishHeaders headers = PublishHeaders.of(message);
         if (headers.rollup != null
-                && content.follows(ApplyVersion.FORMAT_6)
+                && content.appliesAtLeast(ApplyVersion.FORMAT_6)
                 && !PublishValidator.permitsRollups(content.config)) {
             headers.rollup = null;
         }
@@ -22,11 +22,11 @@ final class CopiedHeaders {
     }
 
     /**
-     * A message that keeps its sequence holds its sum already. In a mirror it rolls up where that is permitted. A backup
-     * holds only what roll-ups have left, and its schedules go on.
+     * A message that keeps its sequence already contains its counter total. In a mirror, rollups apply if permitted. In
+     * a restore, rollups are ignored because the backup already reflects them, and schedules stay active.
      */
     static PublishHeaders placed(StreamContent content, MessageBlock.Walk message, long nowNanos) {
-        if (!content.follows(ApplyVersion.FORMAT_6)) {
+        if (!content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             return placedUpToFormat5(content.config, message);
         }
         PublishHeaders headers = PublishHeaders.of(message);

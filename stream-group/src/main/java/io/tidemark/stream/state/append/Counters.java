@@ -17,31 +17,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Subjects that count: the last message of each holds its sum, as {@code {"val":"12"}}. Whole numbers of up to
- * {@link #MAX_DIGITS} digits: the time to read one grows with the square of its length. */
+/**
+ * Message counters: the last message of each subject holds the total, as {@code {"val":"12"}}. Increments are integers
+ * of up to {@link #MAX_DIGITS} digits, because parsing time is quadratic in the length.
+ */
 final class Counters {
     private static final int MAX_DIGITS = 1000;
     private static final Pattern PAYLOAD = Pattern.compile("\\{\\s*\"val\"\\s*:\\s*\"(-?\\d+)\"\\s*}");
     private static final Pattern INCREMENT = Pattern.compile("[+-]?\\d+");
 
     /**
-     * A row among the {@link SourcePositions}: the stream's counters name all that sources have contributed to them. A stream
-     * that began to copy before format 6 lacks it: its sums hold contributions that no header names.
+     * Key of a {@link SourcePositions} row which marks that the counters' headers list every source contribution. A
+     * stream that started sourcing before format 6 lacks the row: its totals include contributions that no header
+     * lists.
      */
     private static final String ALL_NAMED = ".counters";
 
     private Counters() {}
 
-    /** Null where the text is no whole number. */
+    /** Returns null if the text is not an integer. */
     static @Nullable BigInteger increment(StreamContent content, String text) {
         return isShort(content, text, MAX_DIGITS) && INCREMENT.matcher(text).matches() ? new BigInteger(text) : null;
     }
 
     private static boolean isShort(StreamContent content, String number, int digits) {
-        return number.length() <= digits + 1 || !content.follows(ApplyVersion.FORMAT_7);
+        return number.length() <= digits + 1 || !content.appliesAtLeast(ApplyVersion.FORMAT_7);
     }
 
-    /** The subject's value; null where its last message doesn't hold one. */
+    /** The subject's counter value; null if the subject's last message is not a valid counter. */
     static @Nullable BigInteger value(StreamContent content, Reads reads, Touched subject) {
         if (subject.counter == null) {
             StoredMessage last = subject.lastWritten == 0 ? null : content.blocks.find(reads, subject.lastWritten);
@@ -56,20 +59,20 @@ final class Counters {
         return Bytes.utf8("{\"val\":\"" + value + "\"}");
     }
 
-    /** Null where the payload holds none. */
+    /** Returns null if the payload is not a counter total. */
     static @Nullable BigInteger sum(StreamContent content, Bytes payload) {
         Matcher sum = PAYLOAD.matcher(payload.utf8());
         return sum.matches() && isShort(content, sum.group(1), 2 * MAX_DIGITS) ? new BigInteger(sum.group(1)) : null;
     }
 
-    /** Whether the stream counts, and its messages carry their {@link CounterSources}. */
+    /** Whether the stream is a counter stream whose messages carry {@link CounterSources}. */
     static boolean keepsSources(StreamContent content) {
-        return content.config.features().allowCounter() && content.follows(ApplyVersion.FORMAT_6);
+        return content.config.features().allowCounter() && content.appliesAtLeast(ApplyVersion.FORMAT_6);
     }
 
     /**
-     * Notes a source's new sum among the subject's sources, and returns by how much it has grown. The message's own increment
-     * would miss those that the source has dropped before they were copied.
+     * Records a source's new total for the subject and returns the change from the previous total. The message's own
+     * increment would miss increments that the source removed before they were copied.
      */
     static BigInteger contribute(
             StreamContent content,
@@ -87,14 +90,14 @@ final class Counters {
         return SourcePositions.read(reads, content.stream, ALL_NAMED, "") > 0 ? sum : increment;
     }
 
-    /** Called before messages of a source are stored. */
+    /** Called before sourced messages are stored. */
     static void noteSourcing(StreamContent content, WriteBatch batch) {
         if (keepsSources(content) && !SourcePositions.isAny(batch, content.stream)) {
             SourcePositions.write(batch, content.stream, ALL_NAMED, 1, "");
         }
     }
 
-    /** Called with the messages of a backup: they show whether their stream named its sources' contributions. */
+    /** Called with a backup's messages, whose headers show whether the original stream tracked source contributions. */
     static void noteRestored(StreamContent content, WriteBatch batch, MessageBlock messages) {
         MessageBlock.Walk walk = messages.walk();
         while (keepsSources(content) && walk.next()) {

@@ -13,15 +13,20 @@ import io.tidemark.stream.state.table.DueTable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Does what a stream has to do by now, and says when it wants to be asked again. One command's. */
+/**
+ * Runs a stream's timed work (message TTLs, schedules, batch timeouts) and reports the next due time. One instance per
+ * command.
+ */
 public final class DueWork {
-    /** What schedules publish in one command is held in memory: beyond this the others wait for the next one. */
+    /**
+     * Limits the scheduled messages that one command buffers in memory. Further schedules wait for the next command.
+     */
     private static final int MAX_PRODUCED_BYTES = 4 << 20;
 
     private static final long ROOM_WAIT_NANOS = 1_000_000_000L;
     private static final long RESTORE_WAIT_NANOS = 1_000_000_000L;
 
-    /** How long a schedule waits if the leader doesn't know its time zone. Another leader may. */
+    /** Retry delay for a schedule whose time zone the leader does not know. A later leader may know the zone. */
     private static final long UNKNOWN_ZONE_WAIT_NANOS = 60_000_000_000L;
 
     private final StreamContent content;
@@ -29,7 +34,7 @@ public final class DueWork {
     private final WriteBatch batch;
     private final List<StreamEffect> effects;
 
-    /** Schedules that are due, and whose time zones the entry doesn't carry. */
+    /** Due schedules whose time zones the entry does not carry. */
     private final List<DueTable.Row> withoutZone = new ArrayList<>();
 
     public DueWork(StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects) {
@@ -39,17 +44,17 @@ public final class DueWork {
         this.effects = effects;
     }
 
-    /** Works off up to {@code limit} rows. A schedule whose message doesn't fit into {@code roomBytes} waits. */
+    /** Processes up to {@code limit} rows. A schedule whose message exceeds {@code roomBytes} is postponed. */
     public void run(int limit, long roomBytes) {
-        if (content.follows(ApplyVersion.FORMAT_6) && content.config.isBeingRestored()) {
-            // Markers and scheduled messages would take the sequences of messages that are still to come.
+        if (content.appliesAtLeast(ApplyVersion.FORMAT_6) && content.config.isBeingRestored()) {
+            // Delete markers and scheduled messages would use the sequences of messages that are not yet restored.
             effects.add(new StreamEffect.DueAt(content.stream, position.timeNanos() + RESTORE_WAIT_NANOS));
             return;
         }
         List<Long> expired = new ArrayList<>();
         MessageBlock.Builder produced = new MessageBlock.Builder(0);
         for (DueTable.Row row : content.due.due(batch, position.timeNanos(), limit)) {
-            if (produced.size() >= MAX_PRODUCED_BYTES && content.follows(ApplyVersion.FORMAT_6)) {
+            if (produced.size() >= MAX_PRODUCED_BYTES && content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
                 break;
             }
             content.due.take(batch, row);
@@ -94,10 +99,10 @@ public final class DueWork {
         }
     }
 
-    /** Puts a schedule off until an entry brings its time zone. */
+    /** Postpones a schedule until an entry carries its time zone. Returns true if postponed. */
     private boolean awaitsZone(DueTable.Row row, StoredMessage schedule) {
         String name = PublishHeaders.scan(schedule.headers()).scheduleTimeZone;
-        if (name == null || !content.follows(ApplyVersion.FORMAT_7)) {
+        if (name == null || !content.appliesAtLeast(ApplyVersion.FORMAT_7)) {
             return false;
         }
         ZoneOffsets zone = content.zones.find(name, position.timeNanos()).orElse(null);

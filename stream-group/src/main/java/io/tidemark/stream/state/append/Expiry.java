@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Removes messages whose time is over: by the stream's age, or by their own time to live. Where the stream leaves markers, a
- * subject that loses its last message this way gets one. One command's.
+ * Removes messages that have expired by {@code max_age} or by their own TTL. If subject delete markers are enabled, a
+ * subject that loses its last message this way gets a marker. One instance per command.
  */
 public final class Expiry {
     private final StreamContent content;
@@ -35,7 +35,7 @@ public final class Expiry {
         this.effects = effects;
     }
 
-    /** Removes what was stored at or before a time, up to about {@code limit} messages. Returns true where more is left. */
+    /** Removes up to about {@code limit} messages stored at or before the cutoff. Returns true if more remain. */
     public boolean older(long cutoffNanos, long limit) {
         new PrefixTruncation(content, position, batch, effects).expired(cutoffNanos);
         Removal removal = new Removal(content, position, batch, effects);
@@ -44,7 +44,10 @@ public final class Expiry {
         return more;
     }
 
-    /** Removes these, as far as they are still there and not too much is to be read for it. Returns how many it dealt with. */
+    /**
+     * Removes those of the messages that still exist, until the read budget is used up. Returns the number of sequences
+     * processed.
+     */
     int remove(List<Long> sequences) {
         Removal removal = new Removal(content, position, batch, effects);
         int done = 0;
@@ -58,21 +61,22 @@ public final class Expiry {
     private void remove(Removal removal) {
         long markerTtlNanos = content.config.features().deleteMarkerTtlNanos();
         PendingDeletes pendingDeletes = content.pendingDeletes(batch);
-        Set<Bytes> bereft = markerTtlNanos > 0 ? losingTheirLast(removal, pendingDeletes) : new LinkedHashSet<>();
+        Set<Bytes> emptiedSubjects =
+                markerTtlNanos > 0 ? losingTheirLast(removal, pendingDeletes) : new LinkedHashSet<>();
         removal.commit(Cause.AGE);
-        bereft.removeIf(subject -> {
+        emptiedSubjects.removeIf(subject -> {
             SubjectSummary left = content.subjects.find(batch, subject);
             return left != null && !pendingDeletes.includesAll(subject, left);
         });
-        if (!bereft.isEmpty()) {
+        if (!emptiedSubjects.isEmpty()) {
             Bytes headers = markerHeaders(markerTtlNanos);
-            MessageBlock.Builder markers = new MessageBlock.Builder(bereft.size() * (headers.size() + 64));
-            bereft.forEach(subject -> markers.add(subject, headers, Bytes.EMPTY));
+            MessageBlock.Builder markers = new MessageBlock.Builder(emptiedSubjects.size() * (headers.size() + 64));
+            emptiedSubjects.forEach(subject -> markers.add(subject, headers, Bytes.EMPTY));
             new Appender(content, position, markers.build(), batch, effects).appendOwn();
         }
     }
 
-    /** The subjects whose newest message is marked, unless that only says that there is none. */
+    /** The subjects whose newest message is marked for removal and is not already a delete marker. */
     private Set<Bytes> losingTheirLast(Removal removal, PendingDeletes pendingDeletes) {
         Set<Bytes> losing = new LinkedHashSet<>();
         removal.forEachMarked((message, sequence) -> {

@@ -7,7 +7,7 @@ import io.tidemark.stream.model.config.StreamConfig.Retention;
 import io.tidemark.stream.state.content.StreamContent;
 import io.tidemark.stream.state.read.PendingDeletes;
 import io.tidemark.stream.state.table.SubjectSummary;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import io.tidemark.stream.state.table.Totals;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -18,8 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream will hold once the messages that were accepted are written: the next one is judged against it. Nothing of
- * the stream itself changes before {@link #write}, so an overlay that is dropped leaves no trace. One command's.
+ * The state that a stream will have once the accepted messages are written. The next message is validated against this
+ * state. The stream does not change before {@link #write}, so a discarded overlay has no effect. One instance per
+ * command.
  */
 final class Overlay {
     private final StreamContent content;
@@ -33,12 +34,12 @@ final class Overlay {
     private long bytes;
     private long subjects;
     private @Nullable Bytes lastMessageId;
-    /** The id that {@link #find} has just not found. */
+    /** The ID that the last {@link #find} did not find. */
     private @Nullable Bytes unknownId;
 
-    /** Of a stream that keeps one message per subject: those that the added ones replace. */
-    private final List<Place> replaced = new ArrayList<>();
-    /** Whether {@link #replaced} is all that goes by the limit per subject. */
+    /** For a stream with one message per subject: the messages that the added ones replace. */
+    private final List<Location> replaced = new ArrayList<>();
+    /** Whether {@link #replaced} lists every message that the per-subject limit removes. */
     private boolean knowsReplaced;
 
     private @Nullable PendingDeletes pendingDeletes;
@@ -50,31 +51,33 @@ final class Overlay {
     }
 
     private boolean keepsLastOnly() {
-        return content.config.limits().maxMessagesPerSubject() == 1 && content.follows(ApplyVersion.FORMAT_6);
+        return content.config.limits().maxMessagesPerSubject() == 1 && content.appliesAtLeast(ApplyVersion.FORMAT_6);
     }
 
-    /** A subject that messages were published to, as the stream stores it. */
+    /** A subject that this command publishes to, after the stream's subject transform. */
     static final class Touched {
         final Bytes subject;
-        /** Whether what is published to it is stored: interest streams keep only what somebody wants. */
+        /**
+         * Whether messages on this subject are stored. Interest streams store only subjects that a consumer matches.
+         */
         final boolean wanted;
-        /** The subject's summary as it is stored. It belongs to the index and must not be changed. */
+        /** The subject's stored summary. Owned by the index; do not modify. */
         final @Nullable SubjectSummary written;
-        /** The sequence of its last stored message; 0 where it has none, or only {@link PendingDeletes} ones. */
+        /** The sequence of the last stored message; 0 if there is none or all are {@link PendingDeletes}. */
         final long lastWritten;
-        /** Positions of its messages in the block that will be written. */
+        /** Offsets of the subject's messages in the next block. */
         final BitSet offsets = new BitSet();
 
-        /** The counter's value, where it was looked up. */
+        /** The counter's value; null until looked up. */
         @Nullable
         BigInteger counter;
 
-        /** The counter's {@code CounterSources} as a header holds them, looked up with its value; empty for none. */
+        /** The counter's {@code CounterSources} header value, looked up together with the counter; empty if none. */
         String counterSources = "";
 
         private long added;
-        private @Nullable Place first;
-        private @Nullable Place last;
+        private @Nullable Location first;
+        private @Nullable Location last;
 
         private Touched(Bytes subject, boolean wanted, @Nullable SubjectSummary written, long lastWritten) {
             this.lastWritten = lastWritten;
@@ -83,9 +86,9 @@ final class Overlay {
             this.written = written;
         }
 
-        /** 0 where the subject has no message. */
+        /** Returns 0 if the subject has no message. */
         long lastSequence() {
-            Place known = last;
+            Location known = last;
             return known != null ? known.sequence() : lastWritten;
         }
 
@@ -93,9 +96,9 @@ final class Overlay {
             return added + (written == null ? 0 : written.count);
         }
 
-        /** Its oldest message, where it isn't written yet. */
+        /** The subject's oldest message if not yet written; otherwise null. */
         @Nullable
-        Place firstAdded() {
+        Location firstAdded() {
             return written == null ? first : null;
         }
 
@@ -125,7 +128,7 @@ final class Overlay {
         return pendingDeletes;
     }
 
-    /** How many messages count against a subject's limit; exact below that limit. */
+    /** The number of messages that count against the per-subject limit; exact only below the limit. */
     long countForLimit(Touched subject) {
         long max = content.config.limits().maxMessagesPerSubject();
         SubjectSummary written = subject.written;
@@ -153,12 +156,12 @@ final class Overlay {
         return content.totals.bytes + bytes;
     }
 
-    /** The id of the last message stored; empty where it had none. */
+    /** The ID of the last stored message; empty if that message had none. */
     Bytes lastMessageId() {
         return lastMessageId == null ? content.totals.lastMessageId : lastMessageId;
     }
 
-    /** The sequence under which the id was taken within the stream's window; 0 where it wasn't. */
+    /** The sequence stored with this ID within the deduplication window; 0 if none. */
     long find(Bytes id, long nowNanos) {
         Long taken = ids.get(id);
         long sequence =
@@ -169,20 +172,20 @@ final class Overlay {
 
     void remember(Bytes id, long sequence, long nowNanos) {
         if (!id.equals(unknownId)) {
-            content.dedup.mayRetake(nowNanos);
+            content.dedup.notePossibleReuse(nowNanos);
         }
         unknownId = null;
         ids.put(id, sequence);
     }
 
-    /** A sequence is used up, whether a message is stored under it or not. */
+    /** Uses up a sequence, whether or not a message is stored under it. */
     void use(long sequence, long timeNanos) {
         lastSequence = sequence;
         lastTimeNanos = timeNanos;
     }
 
-    /** Adds a message at a position of the next block. */
-    void add(Touched subject, Place place, int offset, Bytes messageId) {
+    /** Adds a message at an offset in the next block. */
+    void add(Touched subject, Location place, int offset, Bytes messageId) {
         if (knowsReplaced) {
             noteReplaced(subject);
         }
@@ -217,8 +220,11 @@ final class Overlay {
         return knowsReplaced;
     }
 
-    /** Lets each subject's summary name its last message alone. The caller removes those that are returned, after {@link #write}. */
-    List<Place> indexLastOnly() {
+    /**
+     * Reduces each subject's summary to the last message. The caller must remove the returned messages after {@link
+     * #write}.
+     */
+    List<Location> indexLastOnly() {
         for (Touched subject : touched.values()) {
             if (subject.last != null) {
                 content.subjects.replace(batch, subject.subject, subject.written, subject.last);
@@ -229,11 +235,11 @@ final class Overlay {
     }
 
     /**
-     * Makes the stream's totals, subjects and ids what this says, and begins anew on top of them. The block itself is
-     * written by the caller, who writes the totals too.
+     * Applies the overlay to the stream's totals, subject index and deduplication window, then resets the overlay. The
+     * caller writes the block and the totals row.
      *
-     * @param block the first sequence of the block with what was added
-     * @param nowNanos the log's time
+     * @param block the first sequence of the block that holds the added messages
+     * @param nowNanos the log time
      */
     void write(long block, long nowNanos) {
         Totals totals = content.totals;
@@ -258,8 +264,8 @@ final class Overlay {
     }
 
     private void write(Touched subject, long block) {
-        Place first = subject.first;
-        Place last = subject.last;
+        Location first = subject.first;
+        Location last = subject.last;
         if (first == null || last == null) {
             return;
         }

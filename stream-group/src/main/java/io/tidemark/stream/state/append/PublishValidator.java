@@ -4,7 +4,7 @@ import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.command.ApplyVersion;
-import io.tidemark.stream.command.StreamReply.Exceptional;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.Text;
@@ -23,19 +23,19 @@ import io.tidemark.stream.state.table.BlockInfo;
 import io.tidemark.stream.state.table.Limits;
 import io.tidemark.stream.state.table.SubjectIndex;
 import io.tidemark.stream.state.table.SubjectSummary;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a stream takes what somebody publishes. Changes nothing. The order of the checks is nats-server's, with duplicates
- * first as in its clusters. Hot path.
+ * Decides whether a stream accepts a published message. Changes no stored state. The checks run in nats-server's order,
+ * with deduplication first as in clustered nats-server. Hot path.
  */
 public final class PublishValidator {
     private static final int MAX_HEADER_BYTES = 65_535;
 
-    /** For all messages of one command whose expectations have wildcards. */
+    /** The most subjects that one command may search for expected-sequence headers with wildcard subjects. */
     public static final int MAX_SEARCHED_SUBJECTS = 50_000;
 
     private final StreamContent content;
@@ -54,15 +54,15 @@ public final class PublishValidator {
         config = content.config;
     }
 
-    /** What a message is judged with. */
+    /** Whether a message is validated alone or as part of a batch. */
     enum Scope {
-        /** Itself. */
+        /** A single message. */
         SINGLE,
-        /** An atomic batch: what the others of it store isn't visible to its expectations. */
+        /** An atomic batch: a message's expectation headers cannot refer to earlier messages of the batch. */
         BATCH
     }
 
-    /** Whether older builds refused the message for what its headers ask, on a stream whose config allowed it. */
+    /** Whether older builds refused the message because of its headers, even if the stream's config allowed them. */
     static boolean wasRefused(StreamConfig config, MessageBlock.Walk walk) {
         Bytes headers = walk.headers();
         String ttl = config.permissions().allowMessageTtl() ? HeaderBlock.value(headers, "Nats-TTL") : null;
@@ -73,9 +73,9 @@ public final class PublishValidator {
                 || HeaderBlock.value(headers, "Nats-Schedule-Next") != null;
     }
 
-    /** Null where the stream is open for messages of that size. */
+    /** Returns null if the stream is not sealed and allows a message of this size. */
     @Nullable
-    Exceptional validateSize(MessageBlock.Walk walk) {
+    MessageOutcome validateSize(MessageBlock.Walk walk) {
         if (config.permissions().sealed()) {
             return refused(walk.index(), JetStreamApiError.SEALED);
         }
@@ -85,25 +85,25 @@ public final class PublishValidator {
                 : null;
     }
 
-    /** Null where the message is accepted, as far as {@link #validateSize} doesn't say. */
+    /** Returns null if the message is accepted. Does not repeat the checks of {@link #validateSize}. */
     @Nullable
-    Exceptional validate(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+    MessageOutcome validate(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         int index = walk.index();
         if (headers.schedule != null
-                && content.follows(ApplyVersion.FORMAT_7)
+                && content.appliesAtLeast(ApplyVersion.FORMAT_7)
                 && !HeaderBlock.isTerminated(walk.headers())) {
             return refused(index, JetStreamApiError.SCHEDULE_PATTERN_INVALID);
         }
         if (config.features().allowCounter() || headers.counter != null) {
             Rejected refusal = validateCounter(walk, subject, headers);
             if (refusal != null) {
-                return new Exceptional.NotStored(index, refusal);
+                return new MessageOutcome.NotStored(index, refusal);
             }
         }
         if (walk.headerSize() > 0) {
-            Exceptional exception = validateHeaders(walk, subject, headers);
-            if (exception != null) {
-                return exception;
+            MessageOutcome outcome = validateHeaders(walk, subject, headers);
+            if (outcome != null) {
+                return outcome;
             }
         }
         if (!subject.wanted) {
@@ -115,17 +115,17 @@ public final class PublishValidator {
         return validateLimits(walk, subject, headers);
     }
 
-    /** Null where there is room for a message that another stream had, and a counter can count it. */
+    /** Returns null if a copied message fits within the limits and, in a counter stream, is a valid increment. */
     @Nullable
-    Exceptional validateCopy(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
-        Exceptional exception = validateSize(walk);
-        if (exception == null && Counters.keepsSources(content)) {
-            exception = validateSourcedCounter(walk, subject, headers);
+    MessageOutcome validateCopy(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+        MessageOutcome outcome = validateSize(walk);
+        if (outcome == null && Counters.keepsSources(content)) {
+            outcome = validateSourcedCounter(walk, subject, headers);
         }
-        return exception != null || !subject.wanted ? exception : validateLimits(walk, subject, headers);
+        return outcome != null || !subject.wanted ? outcome : validateLimits(walk, subject, headers);
     }
 
-    private @Nullable Exceptional validateSourcedCounter(
+    private @Nullable MessageOutcome validateSourcedCounter(
             MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         if (headers.counter == null) {
             return refused(walk.index(), JetStreamApiError.COUNTER_INCREMENT_MISSING);
@@ -141,8 +141,9 @@ public final class PublishValidator {
                 : null;
     }
 
-    private @Nullable Exceptional validateLimits(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
-        if (config.limits().discard() != Discard.NEW || content.isRemoving && !content.follows(ApplyVersion.FORMAT_6)) {
+    private @Nullable MessageOutcome validateLimits(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+        if (config.limits().discard() != Discard.NEW
+                || content.isRemoving && !content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             return null;
         }
         long size =
@@ -155,7 +156,7 @@ public final class PublishValidator {
                 ? Limits.subjectRefusal(config.limits(), onSubject)
                 : Limits.refusal(
                         config, overlay.messages(), overlay.bytes(), onSubject, size, () -> oldestBytes(subject));
-        return refusal == null ? null : new Exceptional.NotStored(walk.index(), refusal);
+        return refusal == null ? null : new MessageOutcome.NotStored(walk.index(), refusal);
     }
 
     private long oldestBytes(Touched subject) {
@@ -163,7 +164,7 @@ public final class PublishValidator {
         if (summary == null) {
             return Objects.requireNonNull(subject.firstAdded()).size();
         }
-        Place first = summary.first;
+        Location first = summary.first;
         if (first != null && first.size() != SubjectSummary.UNKNOWN_SIZE) {
             return first.size();
         }
@@ -174,7 +175,7 @@ public final class PublishValidator {
         return Limits.messageBytes(config.storage(), walk.subjectSize(), walk.headerSize(), walk.payloadSize());
     }
 
-    private @Nullable Exceptional validateHeaders(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
+    private @Nullable MessageOutcome validateHeaders(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         int index = walk.index();
         if (walk.headerSize() > MAX_HEADER_BYTES) {
             return refused(index, JetStreamApiError.HEADERS_TOO_LARGE);
@@ -190,17 +191,17 @@ public final class PublishValidator {
         }
         long before = duplicateOf(headers);
         if (before > 0) {
-            return new Exceptional.Duplicate(index, before);
+            return new MessageOutcome.Duplicate(index, before);
         }
         Rejected rejected = validateExpectations(subject, headers);
-        return rejected == null ? null : new Exceptional.NotStored(index, rejected);
+        return rejected == null ? null : new MessageOutcome.NotStored(index, rejected);
     }
 
     boolean isDuplicate(PublishHeaders headers) {
         return duplicateOf(headers) > 0;
     }
 
-    /** The sequence of the message with the same id; 0 where there is none. */
+    /** The sequence of the message with the same ID; 0 if there is none. */
     private long duplicateOf(PublishHeaders headers) {
         return headers.messageId != null && config.duplicateWindowNanos() > 0
                 ? overlay.find(Bytes.utf8(headers.messageId), position.timeNanos())
@@ -306,7 +307,7 @@ public final class PublishValidator {
                 : JetStreamApiError.ROLLUP_FAILED.with("rollup value invalid: \"" + rollup + "\"");
     }
 
-    /** Negative if the search would take too long. */
+    /** The last sequence on the subject that the expectation refers to; negative if the search would take too long. */
     private long expectedSubjectsLast(Touched own, @Nullable String other) {
         if (other == null) {
             return own.lastSequence();
@@ -344,7 +345,7 @@ public final class PublishValidator {
         }
     }
 
-    private static Exceptional refused(int index, JetStreamApiError error) {
-        return new Exceptional.NotStored(index, error.rejected());
+    private static MessageOutcome refused(int index, JetStreamApiError error) {
+        return new MessageOutcome.NotStored(index, error.rejected());
     }
 }

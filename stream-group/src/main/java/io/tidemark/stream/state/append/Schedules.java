@@ -18,8 +18,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are schedules: one for each subject, kept until it is replaced or purged. When one is due, a message is
- * published to its target.
+ * Message schedules. A subject holds at most one schedule, which stays until replaced or purged. When a schedule is
+ * due, the stream publishes a message to the schedule's target subject.
  */
 final class Schedules {
     private static final String PURGE = "purge";
@@ -27,7 +27,7 @@ final class Schedules {
 
     private Schedules() {}
 
-    /** Whether the stream takes a schedule, or a message that says whose it is; null where it does. */
+    /** Validates a schedule, or a message that names a schedule in {@code Nats-Scheduler}. Returns null if valid. */
     static @Nullable Rejected validate(
             StreamContent content, Reads reads, long nowNanos, Bytes subject, PublishHeaders headers) {
         StreamConfig config = content.config;
@@ -62,7 +62,7 @@ final class Schedules {
                 && content.zones.known(headers.scheduleTimeZone, nowNanos).isEmpty()) {
             return JetStreamApiError.SCHEDULE_TIME_ZONE_INVALID.rejected();
         }
-        boolean isTooLong = content.follows(ApplyVersion.FORMAT_7)
+        boolean isTooLong = content.appliesAtLeast(ApplyVersion.FORMAT_7)
                 && String.valueOf(headers.schedule).length() > MAX_PATTERN_LENGTH;
         ScheduleTimes times = isTooLong ? null : times(content, headers, nowNanos);
         if (times == null || times.next(nowNanos) == 0) {
@@ -99,30 +99,32 @@ final class Schedules {
             return null;
         }
         return headers.scheduleTimeZone == null
-                ? ScheduleTimes.parse(pattern, null, content.rules)
+                ? ScheduleTimes.parse(pattern, null, content.applyVersion)
                 : content.zones
                         .known(headers.scheduleTimeZone, nowNanos)
-                        .map(zone -> ScheduleTimes.parse(pattern, zone, content.rules))
+                        .map(zone -> ScheduleTimes.parse(pattern, zone, content.applyVersion))
                         .orElse(null);
     }
 
-    /** When the schedule is due, counted from now; 0 for never. */
+    /** The schedule's next due time after {@code nowNanos}; 0 for never. */
     static long next(StreamContent content, PublishHeaders headers, long nowNanos) {
         ScheduleTimes times = times(content, headers, nowNanos);
         return times == null ? 0 : times.next(nowNanos);
     }
 
     /**
-     * Adds the message that a schedule wants to be published now.
+     * Builds the message that a due schedule publishes and adds it to {@code into}.
      *
-     * @return when it is due again; 0 where it isn't
+     * @return the next due time; 0 if there is none
      */
     static long fire(
             StreamContent content, Reads reads, long nowNanos, StoredMessage schedule, MessageBlock.Builder into) {
         PublishHeaders headers = PublishHeaders.scan(schedule.headers());
         ScheduleTimes times = times(content, headers, nowNanos);
         String target = headers.scheduleTarget;
-        if (times == null || target == null || (content.follows(ApplyVersion.FORMAT_7) && !Subject.isLiteral(target))) {
+        if (times == null
+                || target == null
+                || (content.appliesAtLeast(ApplyVersion.FORMAT_7) && !Subject.isLiteral(target))) {
             return 0;
         }
         StoredMessage source = source(content, reads, headers);
@@ -156,7 +158,7 @@ final class Schedules {
                 || header.equals("Nats-Rollup");
     }
 
-    /** Whether a message ends the schedule that it names. */
+    /** Whether a message cancels the schedule named in its {@code Nats-Scheduler} header. */
     static boolean ends(PublishHeaders headers) {
         return headers.scheduler != null && PURGE.equals(headers.scheduleNext);
     }

@@ -1,8 +1,8 @@
 package io.tidemark.stream.state.append;
 
 /**
- * Pseudo-random numbers for apply: SplitMix with 32 bits of output. Gives the same numbers as Java 17's {@code SplittableRandom},
- * which older builds use, and whose sequence no specification fixes.
+ * A deterministic pseudo-random generator for apply: SplitMix with 32-bit output. Produces the same numbers as Java
+ * 17's {@code SplittableRandom}, which older builds use but whose output no specification guarantees.
  */
 final class SplitMix {
     private long state;
@@ -11,7 +11,7 @@ final class SplitMix {
         state = seed;
     }
 
-    /** From 0 to below {@code bound}, which is positive. */
+    /** Returns a value from 0 (inclusive) to {@code bound} (exclusive). The bound must be positive. */
     int nextInt(int bound) {
         if (Integer.bitCount(bound) == 1) {
             return next() & (bound - 1);

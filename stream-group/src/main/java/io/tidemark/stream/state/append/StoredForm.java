@@ -17,7 +17,7 @@ import java.math.BigInteger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a published message becomes when it is stored: its subject, headers, payload and how long it lives. One command's. */
+/** Computes the stored form of a published message: subject, headers, payload and TTL. One instance per command. */
 final class StoredForm {
     private final StreamContent content;
     private final StreamConfig config;
@@ -33,14 +33,14 @@ final class StoredForm {
         mapper = content.mapper();
     }
 
-    /** A message that is stored otherwise than it came. */
+    /** A message whose stored form differs from the published form. */
     record Rewritten(Bytes subject, Bytes headers, Bytes payload) {}
 
     boolean isMapped() {
         return mapper != null;
     }
 
-    /** What the message's subject becomes. What is drawn depends on the message's place in the log only. */
+    /** The transformed subject. Random values depend only on the message's position in the log. */
     Bytes subject(MessageBlock.Walk walk) {
         if (mapper == null) {
             return walk.subjectBytes();
@@ -49,7 +49,10 @@ final class StoredForm {
         return Bytes.utf8(mapper.map(walk.subject(), random::nextInt));
     }
 
-    /** How long the message lives; 0 for as long as the stream's limits say. Nothing is gone before its marker would be. */
+    /**
+     * The message's TTL; 0 if only the stream's limits apply. The TTL is raised to the delete marker TTL, unless the
+     * stream keeps one message per subject.
+     */
     long ttlNanos(PublishHeaders headers) {
         if (headers.ttl == null || !config.permissions().allowMessageTtl()) {
             return 0;
@@ -59,8 +62,10 @@ final class StoredForm {
         return isRaised ? Math.max(ttlNanos, config.features().deleteMarkerTtlNanos()) : ttlNanos;
     }
 
-    /** The counter's value with the message's increment; null where it isn't one. The increment in a sourced
-     * message's {@code headers} becomes what it has added here. */
+    /**
+     * The counter's value after the message's increment; null if the message is not an increment. For a sourced
+     * message, the increment in {@code headers} is replaced with the amount added here.
+     */
     @Nullable
     BigInteger counterAfter(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         if (headers.counter == null || !config.features().allowCounter()) {
@@ -78,7 +83,7 @@ final class StoredForm {
         return subject.counter;
     }
 
-    /** Null where the message is stored as it came. For counters, {@link #counterAfter} comes first. */
+    /** Returns null if the message is stored unchanged. For counters, call {@link #counterAfter} first. */
     @Nullable
     Rewritten rewrite(MessageBlock.Walk walk, Touched subject, PublishHeaders headers, long ttlNanos) {
         if (headers == PublishHeaders.NONE && mapper == null && walk.headerSize() == 0) {
@@ -109,7 +114,7 @@ final class StoredForm {
         return isSame ? null : new Rewritten(subject.subject, stored, payload);
     }
 
-    /** The sources that a message names when it comes aren't this counter's. */
+    /** Replaces the incoming message's counter sources header, which describes a different counter. */
     private static Bytes withSources(Bytes headers, String sources) {
         if (HeaderBlock.value(headers, CounterSources.HEADER) == null) {
             return sources.isEmpty() ? headers : HeaderBlock.with(headers, CounterSources.HEADER, sources);

@@ -1,5 +1,6 @@
 /**
- * Validates and appends messages: publishes, atomic batches, counters, schedules, and the markers that expiry leaves.
+ * Validates and appends messages: publishes, atomic batches, counters and schedules. Also expires messages, because
+ * expiry appends subject delete markers.
  */
 @NullMarked
 package io.tidemark.stream.state.append;

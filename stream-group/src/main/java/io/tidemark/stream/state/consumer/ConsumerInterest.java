@@ -7,19 +7,19 @@ import io.tidemark.storage.Reads;
 import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import java.util.BitSet;
 
-/** Which messages a stream that retains by acks keeps for one consumer, as one view sees it. One thread. */
+/** The messages that an ack-based retention policy keeps for one consumer, as seen in one view. Not thread-safe. */
 public final class ConsumerInterest {
     private final Reads reads;
     private final int stream;
     private final String id;
 
-    /** It needs all behind this sequence. */
+    /** The consumer needs every message after this sequence. */
     private final long passed;
 
     private final long floor;
     private final long firstGivenUp;
 
-    /** The first sequence of the page of pending messages that was read last, and their offsets. */
+    /** The first sequence of the most recently read page of pending messages. The next field holds their offsets. */
     private long page = -1;
 
     private final BitSet pending = new BitSet();
@@ -36,15 +36,18 @@ public final class ConsumerInterest {
                 .between(reads, id, 0, Long.MAX_VALUE, 1).stream().findFirst().orElse(Long.MAX_VALUE);
     }
 
-    /** Whether a message that passes the consumer's filter is yet to be delivered, awaits an ack, or was given up. */
+    /**
+     * Whether a message that matches the consumer's filter is undelivered, awaits an ack, or has exhausted {@code
+     * max_deliver}.
+     */
     public boolean includes(long sequence) {
         return sequence > passed
                 || isPending(sequence)
                 || sequence >= firstGivenUp
-                        && reads.get(CONSUMERS, ConsumerTables.givenUpKey(stream, id, sequence)) != null;
+                        && reads.get(CONSUMERS, ConsumerTables.exhaustedKey(stream, id, sequence)) != null;
     }
 
-    /** It needs nothing before. */
+    /** The lowest sequence that the consumer may need. */
     public long first() {
         return Math.min(floor + 1, firstGivenUp);
     }

@@ -1,15 +1,15 @@
 package io.tidemark.stream.state.consumer;
 
 /**
- * How far a consumer is. Times are nanoseconds since the epoch, 0 where there is none.
+ * A consumer's delivery position and ack floor. Times are nanoseconds since the epoch, or 0 if unset.
  *
- * @param deliveredConsumer the last consumer sequence given
- * @param deliveredStream nothing above it was delivered
- * @param floorConsumer the consumer sequence up to which all is settled
- * @param floorStream the stream sequence up to which all is settled
- * @param inactive marked: the meta group was asked to remove it
- * @param changedAtIndex the log index of the last change to this or to a pending delivery
- * @param resets how often it has begun anew
+ * @param deliveredConsumer the last consumer sequence assigned
+ * @param deliveredStream the highest stream sequence delivered
+ * @param floorConsumer the ack floor as a consumer sequence
+ * @param floorStream the ack floor as a stream sequence
+ * @param inactive whether the consumer is marked inactive, which asks the meta group to delete it
+ * @param changedAtIndex the log index of the last change to this position or to a pending delivery
+ * @param resets the number of times the consumer was reset
  */
 public record ConsumerPosition(
         long deliveredConsumer,

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of one stream, as one view, batch or store sees them. One thread; the caller keeps the view open. */
+/** Reads the consumers of one stream from a view, batch or store. Not thread-safe; the caller keeps the view open. */
 public final class ConsumerReader {
     private final Reads reads;
     private final int stream;
@@ -53,13 +53,13 @@ public final class ConsumerReader {
         return read(ConsumerTables.consumersPrefix(stream));
     }
 
-    /** Null where the consumer isn't there (any more). */
+    /** Returns null if the consumer does not exist. */
     public @Nullable ConsumerSnapshot find(String id) {
         List<ConsumerSnapshot> found = read(ConsumerTables.consumerPrefix(stream, id));
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** As {@link #find}, with nothing pending: {@link #unsettled} counts that. */
+    /** Like {@link #find}, but without loading the pending deliveries. {@link #unsettled} counts them. */
     public @Nullable ConsumerSnapshot outline(String id) {
         Bytes prefix = ConsumerTables.consumerPrefix(stream, id);
         Bytes definition = reads.get(StreamTables.CONSUMERS, ConsumerTables.definitionKey(prefix));
@@ -69,7 +69,9 @@ public final class ConsumerReader {
                 : snapshot(id, ConsumerTables.definition(definition), ConsumerTables.position(position), List.of());
     }
 
-    /** What is pending up to a position's last delivery, which may lie a little before the recorded one. */
+    /**
+     * Counts the pending messages up to the position's last delivery, which may be slightly before the recorded one.
+     */
     public AckPendingCounts unsettled(String id, ConsumerPosition position) {
         long last = position.deliveredStream();
         Bytes prefix = ConsumerTables.consumerPrefix(stream, id);

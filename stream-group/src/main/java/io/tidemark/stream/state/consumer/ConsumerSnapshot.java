@@ -4,10 +4,11 @@ import io.tidemark.stream.model.config.ConsumerConfig;
 import java.util.List;
 
 /**
- * A consumer as one view sees it.
+ * A consumer's state as seen in one view.
  *
- * @param revision the meta revision of its last {@code PutConsumer}
- * @param snapshotLast for last per subject: up to here only the last message of each subject counts; else 0
+ * @param revision the meta revision of the last {@code PutConsumer}
+ * @param snapshotLast for the last-per-subject policy, the sequence up to which only each subject's last message is
+ *     delivered; otherwise 0
  * @param pending ascending by stream sequence
  */
 public record ConsumerSnapshot(
@@ -22,12 +23,12 @@ public record ConsumerSnapshot(
         pending = List.copyOf(pending);
     }
 
-    /** At another position; what is pending stays. */
+    /** A copy with another position and the same pending deliveries. */
     public ConsumerSnapshot at(ConsumerPosition other) {
         return new ConsumerSnapshot(id, config, createdAtNanos, revision, snapshotLast, other, pending);
     }
 
-    /** With its position lowered to a delivery. */
+    /** A copy whose position is capped at the given delivery. */
     public ConsumerSnapshot upTo(long streamSequence, long consumerSequence) {
         long stream = Math.min(streamSequence, position.deliveredStream());
         long consumer = Math.min(consumerSequence, position.deliveredConsumer());

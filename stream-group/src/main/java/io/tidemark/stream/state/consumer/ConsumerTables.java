@@ -6,15 +6,16 @@ import io.tidemark.storage.BytesWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where consumers' facts live. Every key starts with the stream's number (4).
+ * The row layout of the consumers table. Every key starts with the stream number (4 bytes).
  *
  * <pre>
  *   key                                                       value
  *   0                                                         highest meta revision (8)
  *   1, id size (1), id, 0                                     definition: revision, created, last in snapshot, config
- *   1, id size (1), id, 1                                     position: delivered, floor, inactive, changed at, resets, unsettled
+ *   1, id size (1), id, 1                                     position: delivered, floor, inactive, changed at, resets,
+ *                                                             pending counts
  *   1, id size (1), id, 2, first stream sequence (8)          a page of pending messages: {@link PendingPages}
- *   2, id size (1), id, stream sequence (8)                   -: see {@link ExhaustedMessages}
+ *   2, id size (1), id, stream sequence (8)                   empty: see {@link ExhaustedMessages}
  * </pre>
  *
  * Values begin with a version byte; numbers are varints.
@@ -35,7 +36,7 @@ public final class ConsumerTables {
         return new BytesWriter(16).i32(stream).u8(0).toBytes();
     }
 
-    /** All consumers of a stream start with this. */
+    /** The key prefix shared by all consumers of a stream. */
     static Bytes consumersPrefix(int stream) {
         return new BytesWriter(16).i32(stream).u8(CONSUMER).toBytes();
     }
@@ -50,7 +51,7 @@ public final class ConsumerTables {
                 .toBytes();
     }
 
-    static Bytes givenUpKey(int stream, String id, long sequence) {
+    static Bytes exhaustedKey(int stream, String id, long sequence) {
         Bytes name = Bytes.utf8(id);
         return new BytesWriter(24 + name.size())
                 .i32(stream)
@@ -69,7 +70,7 @@ public final class ConsumerTables {
         return new BytesWriter(prefix.size() + 1).bytes(prefix).u8(POSITION).toBytes();
     }
 
-    /** @param firstSequence of the page */
+    /** @param firstSequence the page's first sequence */
     static Bytes pendingKey(Bytes prefix, long firstSequence) {
         return new BytesWriter(prefix.size() + 9)
                 .bytes(prefix)
@@ -78,13 +79,13 @@ public final class ConsumerTables {
                 .toBytes();
     }
 
-    /** The consumer's id out of any of its keys. */
+    /** Extracts the consumer ID from any of a consumer's keys. */
     static String idOf(Bytes key) {
         int size = key.at(5) & 0xff;
         return key.slice(6, 6 + size).utf8();
     }
 
-    /** Which of a consumer's rows the key names. */
+    /** The row type: {@code DEFINITION}, {@code POSITION} or {@code PENDING}. */
     static int kindOf(Bytes key) {
         return key.at(6 + (key.at(5) & 0xff));
     }
@@ -108,7 +109,7 @@ public final class ConsumerTables {
         return new ConsumerDefinition(reader.varint(), reader.varint(), reader.varint(), reader.rest());
     }
 
-    /** The counts are left out where they are null. */
+    /** The counts are omitted if null. */
     public static Bytes encode(ConsumerPosition position, @Nullable AckPendingCounts unsettled) {
         BytesWriter writer = new BytesWriter(64)
                 .u8(VERSION)
@@ -129,7 +130,7 @@ public final class ConsumerTables {
         return writer.toBytes();
     }
 
-    /** The counts in a position's row; null where it has none. */
+    /** The pending counts in a position row; null if the row has none. */
     static @Nullable AckPendingCounts unsettled(Bytes value) {
         BytesReader reader = versioned(value);
         position(reader);

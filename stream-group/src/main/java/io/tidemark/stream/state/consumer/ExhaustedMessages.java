@@ -13,15 +13,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Messages that consumers of one stream were given as often as may be, and never settled. Nothing of them is pending, and
- * yet a stream that retains by acks keeps them. One row each; the memory beside them is a cache. One thread.
+ * Messages that reached a consumer's {@code max_deliver} without being settled. They are no longer pending, but
+ * interest and work queue retention still keep them. Each has one row; the in-memory fields are a cache. Not
+ * thread-safe.
  */
 public final class ExhaustedMessages {
     private final int stream;
-    /** The lowest sequence of each consumer that has any. */
+    /** The lowest exhausted sequence of each consumer that has any. */
     private final TreeMap<String, Long> lowest = new TreeMap<>();
 
-    /** None of them is below it: a removal there needn't look at each consumer. */
+    /** A lower bound across all consumers, so that a removal below the bound need not check each consumer. */
     private long lowestOfAll;
 
     public ExhaustedMessages(int stream) {
@@ -44,35 +45,35 @@ public final class ExhaustedMessages {
     }
 
     public void add(WriteBatch batch, String consumer, long sequence) {
-        batch.put(CONSUMERS, ConsumerTables.givenUpKey(stream, consumer, sequence), Bytes.EMPTY);
+        batch.put(CONSUMERS, ConsumerTables.exhaustedKey(stream, consumer, sequence), Bytes.EMPTY);
         lowest.merge(consumer, sequence, Math::min);
         lowestOfAll = Math.min(lowestOfAll, sequence);
     }
 
     public boolean holds(Reads reads, String consumer, long sequence) {
         return first(consumer) <= sequence
-                && reads.get(CONSUMERS, ConsumerTables.givenUpKey(stream, consumer, sequence)) != null;
+                && reads.get(CONSUMERS, ConsumerTables.exhaustedKey(stream, consumer, sequence)) != null;
     }
 
-    /** The lowest sequence of what the consumer has given up; {@link Long#MAX_VALUE} where there is none. */
+    /** The consumer's lowest exhausted sequence; {@link Long#MAX_VALUE} if there is none. */
     public long first(String consumer) {
         return lowest.getOrDefault(consumer, Long.MAX_VALUE);
     }
 
-    /** The consumer has settled what lies between, after all; returns up to {@code limit} of them. */
+    /** Handles a late ack: removes and returns up to {@code limit} exhausted sequences in the range. */
     public List<Long> settle(WriteBatch batch, String consumer, long first, long last, int limit) {
         if (first(consumer) > last) {
             return List.of();
         }
         List<Long> settled = between(batch, consumer, first, last, limit);
-        settled.forEach(sequence -> batch.delete(CONSUMERS, ConsumerTables.givenUpKey(stream, consumer, sequence)));
+        settled.forEach(sequence -> batch.delete(CONSUMERS, ConsumerTables.exhaustedKey(stream, consumer, sequence)));
         if (settled.contains(lowest.get(consumer))) {
             find(batch, consumer, settled.get(settled.size() - 1) + 1);
         }
         return settled;
     }
 
-    /** Nothing is stored below it any more. */
+    /** Removes the rows below the stream's new first sequence. */
     public void trim(WriteBatch batch, long firstSequence) {
         if (firstSequence <= lowestOfAll) {
             return;
@@ -88,7 +89,7 @@ public final class ExhaustedMessages {
         lowestOfAll = lowest.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     }
 
-    /** The consumer begins anew, or is gone. */
+    /** Removes the rows of a consumer that was reset or deleted. */
     public void forget(WriteBatch batch, String consumer) {
         Long first = lowest.remove(consumer);
         if (first != null) {
@@ -100,15 +101,15 @@ public final class ExhaustedMessages {
         StreamTables.deleteRows(
                 batch,
                 CONSUMERS,
-                ConsumerTables.givenUpKey(stream, consumer, first),
-                ConsumerTables.givenUpKey(stream, consumer, end));
+                ConsumerTables.exhaustedKey(stream, consumer, first),
+                ConsumerTables.exhaustedKey(stream, consumer, end));
     }
 
-    /** Up to {@code limit} of those that the rows name between two sequences (inclusive). */
+    /** Up to {@code limit} exhausted sequences between two sequences (inclusive). */
     List<Long> between(Reads reads, String consumer, long first, long last, int limit) {
         List<Long> found = new ArrayList<>();
-        Bytes from = ConsumerTables.givenUpKey(stream, consumer, first);
-        Bytes end = ConsumerTables.givenUpKey(stream, consumer, last == Long.MAX_VALUE ? last : last + 1);
+        Bytes from = ConsumerTables.exhaustedKey(stream, consumer, first);
+        Bytes end = ConsumerTables.exhaustedKey(stream, consumer, last == Long.MAX_VALUE ? last : last + 1);
         try (Cursor cursor = reads.scan(CONSUMERS, from, end)) {
             while (found.size() < limit && cursor.next()) {
                 found.add(ConsumerTables.firstSequenceOf(cursor.key()));

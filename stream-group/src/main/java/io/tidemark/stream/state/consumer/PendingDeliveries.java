@@ -8,12 +8,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delivered, unsettled messages of one consumer. Neighbouring sequences share a row: an entry of the log that changes
- * many messages rewrites few rows, in {@link #save}.
+ * The delivered but unsettled messages of one consumer. Adjacent sequences share a row, so {@link #save} rewrites few
+ * rows even if a log entry changes many messages.
  */
 public final class PendingDeliveries {
     private final SequenceMap<PendingDelivery> deliveries = new SequenceMap<>();
-    /** The first sequences of their rows. */
+    /** The first sequences of the rows changed since the last save. */
     private final TreeSet<Long> changed = new TreeSet<>();
 
     private long lastChanged = -1;
@@ -32,18 +32,18 @@ public final class PendingDeliveries {
         return deliveries.get(sequence);
     }
 
-    /** The delivery with the lowest sequence; null where there is none. */
+    /** The delivery with the lowest sequence; null if there is none. */
     public @Nullable PendingDelivery first() {
         return deliveries.first();
     }
 
-    /** Adds it, or puts it in the place of the one with its sequence. */
+    /** Adds the delivery, replacing any with the same stream sequence. */
     public void put(PendingDelivery delivery) {
         restore(delivery);
         changed(delivery.streamSequence());
     }
 
-    /** As {@link #put}, of what its row holds already. */
+    /** Like {@link #put}, for a delivery loaded from storage: the row is not marked as changed. */
     public void restore(PendingDelivery delivery) {
         count(deliveries.get(delivery.streamSequence()), -1);
         count(delivery, 1);

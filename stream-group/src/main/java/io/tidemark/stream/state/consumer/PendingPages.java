@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rows of pending messages: one holds those of {@link SequenceMap#PAGE} neighbouring stream sequences, as runs. A run's messages
- * have consecutive stream and consumer sequences and are alike in all else.
+ * Encodes the rows of pending messages. One row covers {@link SequenceMap#PAGE} adjacent stream sequences and is
+ * run-length encoded. The messages of a run have consecutive stream and consumer sequences and are otherwise equal.
  *
  * <pre>
  *   version (1), then for each run, as varints:
- *   stream sequences left out since the last one (at first: since the page's beginning)
+ *   stream sequences skipped since the previous run (first run: since the start of the page)
  *   messages - 1
- *   consumer sequence of the first, less the last one's (in the page's first run: as it is)
- *   time, count, due at: each less that of the run before, zigzag
+ *   first consumer sequence minus the previous run's last (first run: the absolute value)
+ *   time, count, due at: each minus the previous run's value, zigzag-encoded
  * </pre>
  */
 final class PendingPages {
@@ -24,7 +24,7 @@ final class PendingPages {
 
     private PendingPages() {}
 
-    /** @param page at least one, ascending, all of one page */
+    /** @param page at least one delivery, ascending, all in the same page */
     static Bytes encode(List<PendingDelivery> page) {
         BytesWriter writer = new BytesWriter(64).u8(VERSION);
         long nextStream = SequenceMap.firstOf(page.get(0).streamSequence());
@@ -88,7 +88,7 @@ final class PendingPages {
         return page;
     }
 
-    /** Counts a row's messages between two stream sequences (inclusive), by its runs. */
+    /** Counts a row's messages between two stream sequences (inclusive) without expanding the runs. */
     static AckPendingCounts count(long firstSequence, Bytes value, long from, long upTo) {
         BytesReader reader = runs(value);
         long next = firstSequence;

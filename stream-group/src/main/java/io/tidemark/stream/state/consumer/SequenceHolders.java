@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Who has something in a {@link SequenceMap} of their own, by sequence: finds those whom a message concerns without asking
- * all others. One thread.
+ * An index from sequence pages to the owners of the {@link SequenceMap}s that have entries there. Finds the owners
+ * affected by a message without checking every map. Not thread-safe.
  */
 public final class SequenceHolders<T> {
     private final TreeMap<Long, Set<T>> byPage = new TreeMap<>();
@@ -22,7 +22,7 @@ public final class SequenceHolders<T> {
         }
     }
 
-    /** The holders of something between two sequences, and some that have it close by. */
+    /** The holders with entries between two sequences. May include holders with entries elsewhere in the same pages. */
     public Set<T> near(long first, long last) {
         Set<T> found = new LinkedHashSet<>();
         byPage.subMap(SequenceMap.firstOf(first), true, last, true).values().forEach(found::addAll);

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values under stream sequences, ascending. Made for sequences that come in order and have neighbours: those of a page of
- * {@link #PAGE} share a tree's entry. One thread.
+ * A sorted map keyed by stream sequence, optimised for dense, ascending keys: each page of {@link #PAGE} sequences
+ * shares one tree entry. Not thread-safe.
  */
 public final class SequenceMap<V> {
     static final int PAGE = 128;
@@ -22,12 +22,12 @@ public final class SequenceMap<V> {
     private int size;
     private Watch watch = (page, isThere) -> {};
 
-    /** Hears of pages that come and go. */
+    /** Notified when a page is added or removed. */
     private interface Watch {
         void changed(long page, boolean isThere);
     }
 
-    /** Tells {@code holders} from now on where {@code holder} has something in this map. */
+    /** Registers this map's current and future pages in {@code holders} under {@code holder}. */
     public <T> void showIn(SequenceHolders<T> holders, T holder) {
         hide();
         watch = (page, isThere) -> {
@@ -40,13 +40,13 @@ public final class SequenceMap<V> {
         pages.keySet().forEach(page -> watch.changed(page, true));
     }
 
-    /** Takes back {@link #showIn}. */
+    /** Undoes {@link #showIn}. */
     public void hide() {
         pages.keySet().forEach(page -> watch.changed(page, false));
         watch = (page, isThere) -> {};
     }
 
-    /** The lowest sequence of the page that holds this one. */
+    /** The first sequence of the page that contains this sequence. */
     static long firstOf(long sequence) {
         return sequence & -PAGE;
     }
@@ -80,7 +80,7 @@ public final class SequenceMap<V> {
         return recent;
     }
 
-    /** Replaces what is there. */
+    /** Replaces any existing value. */
     public void put(long sequence, V value) {
         long first = firstOf(sequence);
         Page<V> page = page(first);
@@ -92,7 +92,7 @@ public final class SequenceMap<V> {
         size += page.put(offsetOf(sequence), value) ? 1 : 0;
     }
 
-    /** What was there; null where nothing was. */
+    /** Returns the removed value; null if there was none. */
     public @Nullable V remove(long sequence) {
         long first = firstOf(sequence);
         Page<V> page = page(first);
@@ -108,7 +108,7 @@ public final class SequenceMap<V> {
         return removed;
     }
 
-    /** The value with the lowest sequence; null where there is none. */
+    /** The value with the lowest sequence; null if there is none. */
     public @Nullable V first() {
         Map.Entry<Long, Page<V>> page = pages.firstEntry();
         return page == null ? null : page.getValue().first();
@@ -124,7 +124,7 @@ public final class SequenceMap<V> {
         return found;
     }
 
-    /** Removes those from {@code first} to {@code last}. */
+    /** Removes the values from {@code first} to {@code last}. */
     public void removeBetween(long first, long last) {
         if (first > last) {
             return;
@@ -149,11 +149,11 @@ public final class SequenceMap<V> {
         return (int) Math.max(0, Math.min(PAGE - 1, distance));
     }
 
-    /** Never empty, but for the moment of its making. */
+    /** One page of values. Never empty except just after creation. */
     private static final class Page<V> {
         private final @Nullable Object[] values = new @Nullable Object[PAGE];
         private int size;
-        /** Nothing is below it. */
+        /** A lower bound on the occupied offsets. */
         private int low = PAGE - 1;
 
         @SuppressWarnings("unchecked")
@@ -162,7 +162,7 @@ public final class SequenceMap<V> {
             return (V) values[offset];
         }
 
-        /** Returns whether it is new. */
+        /** Returns true if the offset was empty. */
         boolean put(int offset, V value) {
             boolean isNew = values[offset] == null;
             values[offset] = value;

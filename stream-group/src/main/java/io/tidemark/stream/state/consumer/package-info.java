@@ -1,4 +1,4 @@
-/** The rows of consumers: definitions, positions and pending messages. */
+/** The stored state of consumers: the layout, encoding and readers of definitions, positions and pending messages. */
 @NullMarked
 package io.tidemark.stream.state.consumer;
 

@@ -26,17 +26,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer: what was delivered, what still awaits an ack, and the floor below which all is settled. The memory is a
- * cache of its rows; {@link #save} writes what changed.
+ * One consumer's replicated state: the delivery position, the pending messages and the ack floor. The fields cache the
+ * consumer's rows; {@link #save} writes the changes.
  *
- * <p>Pending messages are ordered alike by stream sequence and by the consumer sequence of their first delivery, so the
- * floor stands just before the first of them.
+ * <p>Pending messages have the same order by stream sequence as by the consumer sequence of their first delivery, so
+ * the ack floor is just before the first pending message.
  */
 public final class ConsumerState {
     private final String id;
     private final Bytes prefix;
-    /** Of the entry that is being applied. */
-    private final Supplier<ApplyVersion> rules;
+    /** The apply version of the current entry. */
+    private final Supplier<ApplyVersion> applyVersion;
 
     private final PendingDeliveries pending = new PendingDeliveries();
     private ConsumerDefinition definition;
@@ -55,9 +55,13 @@ public final class ConsumerState {
     private boolean changed;
 
     private ConsumerState(
-            int stream, Supplier<ApplyVersion> rules, String id, ConsumerDefinition definition, ConsumerConfig config) {
+            int stream,
+            Supplier<ApplyVersion> applyVersion,
+            String id,
+            ConsumerDefinition definition,
+            ConsumerConfig config) {
         this.id = id;
-        this.rules = rules;
+        this.applyVersion = applyVersion;
         this.prefix = ConsumerTables.consumerPrefix(stream, id);
         this.definition = definition;
         this.config = config;
@@ -65,28 +69,28 @@ public final class ConsumerState {
         this.extension = config.extension();
     }
 
-    /** A consumer that begins at {@code firstStream}. */
+    /** Creates a consumer that starts at {@code firstStream}. */
     static ConsumerState create(
             int stream,
-            Supplier<ApplyVersion> rules,
+            Supplier<ApplyVersion> applyVersion,
             String id,
             ConsumerDefinition definition,
             ConsumerConfig config,
             long firstStream) {
-        ConsumerState state = new ConsumerState(stream, rules, id, definition, config);
+        ConsumerState state = new ConsumerState(stream, applyVersion, id, definition, config);
         state.deliveredStream = firstStream - 1;
         state.floorStream = firstStream - 1;
         state.changed = true;
         return state;
     }
 
-    static ConsumerState of(int stream, Supplier<ApplyVersion> rules, ConsumerSnapshot snapshot) {
+    static ConsumerState of(int stream, Supplier<ApplyVersion> applyVersion, ConsumerSnapshot snapshot) {
         ConsumerDefinition definition = new ConsumerDefinition(
                 snapshot.revision(),
                 snapshot.createdAtNanos(),
                 snapshot.snapshotLast(),
                 ConfigCodec.encode(snapshot.config()));
-        ConsumerState state = new ConsumerState(stream, rules, snapshot.id(), definition, snapshot.config());
+        ConsumerState state = new ConsumerState(stream, applyVersion, snapshot.id(), definition, snapshot.config());
         ConsumerPosition position = snapshot.position();
         state.deliveredConsumer = position.deliveredConsumer();
         state.deliveredStream = position.deliveredStream();
@@ -119,7 +123,7 @@ public final class ConsumerState {
         return filter;
     }
 
-    /** Another config, or a create that found the consumer: the mark of inactivity goes. */
+    /** Applies a config update, or a create request for an existing consumer. Clears the inactive mark. */
     void redefine(ConsumerConfig newConfig, long revision) {
         config = newConfig;
         filter = SubjectFilter.of(newConfig.filterSubjects());
@@ -134,7 +138,7 @@ public final class ConsumerState {
         return resets;
     }
 
-    /** Goes on from {@code nextStream}, with nothing pending. */
+    /** Restarts delivery at {@code nextStream} and drops all pending messages. */
     void reset(long nextStream, long consumerSequence) {
         List<PendingDelivery> all = pending.between(0, Long.MAX_VALUE);
         if (!all.isEmpty()) {
@@ -150,7 +154,7 @@ public final class ConsumerState {
         changed = true;
     }
 
-    /** Marks it, where it wasn't marked before. */
+    /** Marks the consumer as inactive, unless already marked. */
     void markInactive(WriteBatch batch) {
         if (!inactive) {
             inactive = true;
@@ -159,12 +163,12 @@ public final class ConsumerState {
         }
     }
 
-    /** Shows from now on where it has something pending. */
+    /** Registers the consumer's current and future pending messages in {@code holders}. */
     void showIn(SequenceHolders<ConsumerState> holders) {
         pending.deliveries().showIn(holders, this);
     }
 
-    /** Takes back {@link #showIn}. */
+    /** Undoes {@link #showIn}. */
     void hide() {
         pending.deliveries().hide();
     }
@@ -173,18 +177,18 @@ public final class ConsumerState {
         return pending.find(streamSequence) != null;
     }
 
-    /** Null where the message isn't pending. */
+    /** Returns null if the message is not pending. */
     @Nullable
     PendingDelivery pending(long streamSequence) {
         return pending.find(streamSequence);
     }
 
-    /** The stream that gets what is given up; empty where none does. */
+    /** The name of the dead-letter stream; empty if there is none. */
     String deadLetters() {
         return extension.deadLetters();
     }
 
-    boolean mayHaveGivenUp() {
+    boolean mayHaveExhausted() {
         return !isUnacked() && config.maxDeliver() > 0 && deliveredConsumer >= config.maxDeliver();
     }
 
@@ -196,12 +200,12 @@ public final class ConsumerState {
         return deliveredStream;
     }
 
-    /** Up to here all is settled of a consumer without acks of its own. */
+    /** The ack floor. For a consumer without per-message acks, the only record of which messages are settled. */
     long floorStream() {
         return floorStream;
     }
 
-    /** True where the sequence was never delivered, or isn't settled. */
+    /** Whether the sequence is undelivered or unsettled. */
     boolean needs(long streamSequence) {
         return streamSequence > deliveredStream
                 || (config.ackPolicy() == AckPolicy.FLOW_CONTROL
@@ -209,14 +213,14 @@ public final class ConsumerState {
                         : pending.find(streamSequence) != null);
     }
 
-    /** It {@link #needs} nothing before. */
+    /** The lowest sequence for which {@link #needs} may be true. */
     long neededFrom() {
         PendingDelivery first = pending.first();
         long next = 1 + (config.ackPolicy() == AckPolicy.FLOW_CONTROL ? floorStream : deliveredStream);
         return first == null ? next : Math.min(next, first.streamSequence());
     }
 
-    /** Records a settlement; what it newly settles is added to {@code settled}. */
+    /** Records a settlement and adds the newly settled sequences to {@code settled}. */
     void settle(Position position, Settlement settlement, List<Long> settled) {
         switch (settlement.kind()) {
             case ACK, TERMINATE -> acknowledge(position, settlement.streamSequence(), settled);
@@ -271,13 +275,13 @@ public final class ConsumerState {
     private void takeBack(Position position, long streamSequence) {
         PendingDelivery found = pending.find(streamSequence);
         if (found != null && found.count() > 0 && isCurrent(position)) {
-            // Due since ever: first in line, before every nak.
+            // Due time 1 puts the message first in the redelivery queue, before every nak.
             put(new PendingDelivery(
                     streamSequence, found.consumerSequence(), found.changedAtNanos(), found.count() - 1, 1));
         }
     }
 
-    /** What a flow control answer covers is settled; deliveries that the log hasn't heard of are among it. */
+    /** Settles all messages that a flow control reply covers, including deliveries not yet recorded in the log. */
     private void advanceFloor(Position position, Settlement settlement) {
         long streamSequence = settlement.streamSequence();
         boolean moves = streamSequence > floorStream && config.ackPolicy() == AckPolicy.FLOW_CONTROL;
@@ -292,8 +296,8 @@ public final class ConsumerState {
     }
 
     /**
-     * What entries of older logs ask for beside {@link #deliver}: the very next consumer sequence, a message that is still
-     * there, and something to withdraw.
+     * The checks that older log entries require in addition to those of {@link #deliver}: the consumer sequence is
+     * exactly the next one, the message still exists, and a withdrawal has something to withdraw.
      */
     boolean isInTurn(Delivery delivery, MessageLookup held) {
         if (isUnacked()) {
@@ -307,8 +311,8 @@ public final class ConsumerState {
     }
 
     /**
-     * Returns whether the delivery is recorded: it may leave. A message that went before it in the log leaves nothing
-     * pending, and its consumer sequence is used up.
+     * Returns true if the delivery is recorded and may be sent. If an earlier entry removed the message, the consumer
+     * sequence is used up and nothing becomes pending.
      */
     boolean deliver(Position position, Delivery delivery, MessageLookup held) {
         if (!isCurrent(position)) {
@@ -350,7 +354,7 @@ public final class ConsumerState {
         return true;
     }
 
-    /** The message stays pending without a delivery; it uses up no consumer sequence. */
+    /** Makes the message pending without delivering it or using a consumer sequence. */
     private boolean passOver(Position position, long sequence, MessageLookup held) {
         if (sequence <= deliveredStream || !held.hasBegun(sequence)) {
             return false;
@@ -367,7 +371,7 @@ public final class ConsumerState {
 
     private boolean movePosition(Position position, Delivery delivery) {
         boolean isBehind = delivery.streamSequence() <= deliveredStream;
-        // A purge may have moved the stream's part on before the deliveries were counted.
+        // A purge may have advanced the stream sequence before the deliveries were counted.
         boolean isCounted = delivery.count() > 1 && delivery.consumerSequence() > deliveredConsumer;
         if (isBehind && !isCounted) {
             return false;
@@ -382,7 +386,7 @@ public final class ConsumerState {
         return true;
     }
 
-    /** What was recorded behind this delivery never left, and nobody was told of it: as if it hadn't been recorded. */
+    /** Undoes the deliveries recorded after {@code last}. They were never sent or reported to any client. */
     private boolean withdraw(Delivery last) {
         if (last.streamSequence() > deliveredStream || last.consumerSequence() > deliveredConsumer) {
             return false;
@@ -406,7 +410,7 @@ public final class ConsumerState {
         changed = true;
     }
 
-    /** Drops the pending messages in a range; returns them ascending. */
+    /** Drops the pending messages in a range and returns them in ascending order. */
     List<RemovedDelivery> removeRange(long first, long last) {
         List<PendingDelivery> range = pending.between(first, last);
         if (range.isEmpty()) {
@@ -420,13 +424,15 @@ public final class ConsumerState {
         return removed;
     }
 
-    /** What went with its message counts as settled then. */
+    /** Updates the ack time: a pending delivery counts as settled when its message is removed. */
     void settledByRemoval(Position position) {
         ackedAtNanos = position.timeNanos();
         changed = true;
     }
 
-    /** Everything below {@code firstStream} was purged: where nothing is left pending, the position jumps there. */
+    /**
+     * Moves the position to {@code firstStream} after a purge of all earlier messages, unless some are still pending.
+     */
     boolean purgedBelow(long firstStream) {
         if (hasPending() || deliveredStream >= firstStream - 1) {
             return false;
@@ -438,7 +444,7 @@ public final class ConsumerState {
         return true;
     }
 
-    /** Writes what changed since the last call. */
+    /** Writes the changes since the last call. */
     void save(long index, WriteBatch batch) {
         if (!changed) {
             return;
@@ -450,7 +456,7 @@ public final class ConsumerState {
         changed = false;
         changedAtIndex = index;
         pending.save(prefix, batch);
-        boolean isCounted = hasPending() && rules.get().isAtLeast(ApplyVersion.FORMAT_6);
+        boolean isCounted = hasPending() && applyVersion.get().isAtLeast(ApplyVersion.FORMAT_6);
         batch.put(
                 StreamTables.CONSUMERS,
                 ConsumerTables.positionKey(prefix),
@@ -472,7 +478,7 @@ public final class ConsumerState {
         batch.put(StreamTables.CONSUMERS, ConsumerTables.definitionKey(prefix), ConsumerTables.encode(definition));
     }
 
-    /** True where deliveries aren't recorded one by one. */
+    /** Whether deliveries are not recorded individually (ack policy none or flow control). */
     boolean isUnacked() {
         return config.ackPolicy() == AckPolicy.NONE || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
     }
@@ -486,14 +492,14 @@ public final class ConsumerState {
         changed = true;
     }
 
-    /** Takes one out of pending; as {@link #drop(List)}. */
+    /** Like {@link #drop(List)}, for one delivery. */
     private void drop(PendingDelivery delivery) {
         boolean wasFirst = isFirst(delivery);
         pending.remove(delivery.streamSequence());
         moveFloor(wasFirst, delivery.consumerSequence());
     }
 
-    /** Takes messages out of pending, ascending, and moves the floor where the first one was among them. */
+    /** Removes pending deliveries, given in ascending order, and advances the ack floor if they include the oldest. */
     private void drop(List<PendingDelivery> deliveries) {
         boolean hadFirst = isFirst(deliveries.get(0));
         for (PendingDelivery delivery : deliveries) {

@@ -40,33 +40,36 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated consumers of one stream: what was delivered, what still awaits an ack. Called by {@code
- * StreamStateMachine} within apply; the memory beside the table is a cache.
+ * The replicated state of one stream's consumers: delivery positions and pending messages. Called by {@code
+ * StreamStateMachine} during apply. The in-memory fields are a cache of the consumers table.
  */
 public final class Consumers {
-    /** Of more subjects than this, apply doesn't look for the oldest last message: the consumer begins before it. */
+    /**
+     * Above this many subjects, a last-per-subject consumer starts at the stream's first sequence, and apply does not
+     * search for the oldest of the subjects' last messages.
+     */
     private static final int MAX_WALKED = 10_000;
 
     private final int stream;
-    private final Supplier<ApplyVersion> rules;
+    private final Supplier<ApplyVersion> applyVersion;
     private final TreeMap<String, ConsumerState> byId = new TreeMap<>();
-    /** Which of them wait for acks, and of what. */
+    /** The consumers with pending messages, indexed by sequence. */
     private SequenceHolders<ConsumerState> awaiting = new SequenceHolders<>();
-    /** The consumers by what they want. */
+    /** The consumers, indexed by filter subject. */
     private final FilterTree<ConsumerState> interest = new FilterTree<>();
-    /** The consumer that needed the last message that was asked for: mostly it needs the next one, too. */
+    /** The consumer that last needed a message. Checked first, because that consumer usually needs the next one too. */
     private @Nullable ConsumerState lastNeeder;
 
-    final ExhaustedMessages givenUp;
+    final ExhaustedMessages exhausted;
     private long revision;
-    /** How many of them are a {@link SourcingConsumer}, which none becomes or ceases to be. */
+    /** The number of {@link SourcingConsumer}s. An update cannot change whether a consumer is one. */
     private int sourcing;
 
-    /** @param rules of the entry that is being applied */
-    Consumers(int stream, Supplier<ApplyVersion> rules) {
-        this.rules = rules;
+    /** @param applyVersion supplies the apply version of the current entry */
+    Consumers(int stream, Supplier<ApplyVersion> applyVersion) {
+        this.applyVersion = applyVersion;
         this.stream = stream;
-        givenUp = new ExhaustedMessages(stream);
+        exhausted = new ExhaustedMessages(stream);
     }
 
     /** Rebuilds the caches. */
@@ -79,16 +82,16 @@ public final class Consumers {
         ConsumerReader reader = new ConsumerReader(reads, stream);
         revision = reader.revision();
         for (ConsumerSnapshot snapshot : reader.all()) {
-            ConsumerState state = ConsumerState.of(stream, rules, snapshot);
+            ConsumerState state = ConsumerState.of(stream, applyVersion, snapshot);
             byId.put(snapshot.id(), state);
-            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            sourcing += SourcingConsumer.isSourcing(state.config()) ? 1 : 0;
             interest.add(state.filter(), state);
             state.showIn(awaiting);
         }
-        givenUp.open(reads, byId.keySet());
+        exhausted.open(reads, byId.keySet());
     }
 
-    /** Creates or updates; the first apply of an id fixes its start sequence from what {@code reader} holds. */
+    /** Creates or updates a consumer. Creation fixes the start sequence from the messages visible to {@code reader}. */
     public StreamReply put(
             Position position,
             StreamCommand.PutConsumer command,
@@ -102,9 +105,10 @@ public final class Consumers {
         ConsumerState state = byId.get(command.consumerId());
         if (state == null) {
             state = create(
-                    command, rules.get().isAtLeast(ApplyVersion.FORMAT_6) ? reader.hidingPendingDeletes() : reader);
+                    command,
+                    applyVersion.get().isAtLeast(ApplyVersion.FORMAT_6) ? reader.hidingPendingDeletes() : reader);
             byId.put(command.consumerId(), state);
-            sourcing += SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            sourcing += SourcingConsumer.isSourcing(state.config()) ? 1 : 0;
             state.showIn(awaiting);
         } else {
             interest.remove(state.filter(), state);
@@ -128,7 +132,7 @@ public final class Consumers {
                 command.createdAtNanos(),
                 fromSnapshot ? held.lastSequence() : 0,
                 ConfigCodec.encode(config));
-        return ConsumerState.create(stream, rules, command.consumerId(), definition, config, firstStream);
+        return ConsumerState.create(stream, applyVersion, command.consumerId(), definition, config, firstStream);
     }
 
     private long firstSequence(ConsumerConfig config, StreamReader reader, StreamState held) {
@@ -146,7 +150,8 @@ public final class Consumers {
             }
             case LAST_PER_SUBJECT -> {
                 if (keepsOnePerSubject(reader.config())
-                        || rules.get().isAtLeast(ApplyVersion.FORMAT_6) && reader.walksMoreThan(filter, MAX_WALKED)) {
+                        || applyVersion.get().isAtLeast(ApplyVersion.FORMAT_6)
+                                && reader.walksMoreThan(filter, MAX_WALKED)) {
                     yield first;
                 }
                 List<Long> lasts = reader.lastOfEach(filter, held.lastSequence(), Integer.MAX_VALUE - 1);
@@ -168,11 +173,11 @@ public final class Consumers {
         if (state != null) {
             interest.remove(state.filter(), state);
             state.hide();
-            sourcing -= SourcingConsumer.isOne(state.config()) ? 1 : 0;
+            sourcing -= SourcingConsumer.isSourcing(state.config()) ? 1 : 0;
             lastNeeder = null;
             Bytes prefix = state.prefix();
             StreamTables.deleteRows(batch, StreamTables.CONSUMERS, prefix, prefix.prefixEnd());
-            givenUp.forget(batch, state.id());
+            exhausted.forget(batch, state.id());
             effects.add(new StreamEffect.ConsumerRemoved(stream, command.consumerId()));
         }
         return new StreamReply.Done();
@@ -198,13 +203,13 @@ public final class Consumers {
         }
         long first = reset.sequence() == 0 ? state.floorStream() + 1 : reset.sequence();
         state.reset(first, 0);
-        givenUp.forget(batch, state.id());
+        exhausted.forget(batch, state.id());
         state.save(position.index(), batch);
         effects.add(new StreamEffect.ConsumerReset(stream, state.id()));
         return new FrameOutcome.ConsumerReset(first);
     }
 
-    /** Why a consumer that was to start there can't begin at this sequence; empty where it can. */
+    /** The reason why the deliver policy forbids a reset to this sequence; empty if the reset is allowed. */
     private static String refusal(ConsumerConfig.Start start, long sequence, StreamReader reader) {
         return switch (start.policy()) {
             case ALL -> "";
@@ -239,32 +244,34 @@ public final class Consumers {
         return new StreamReply.Done();
     }
 
-    /** True where some consumer's filter takes the subject: interest retention asks before it stores. */
+    /** Whether any consumer's filter matches the subject. Interest retention checks this before storing a message. */
     public boolean isWanted(String subject) {
         return !interest.all().isEmpty()
                 || interest.hasFiltered() && !interest.filtered(subject).isEmpty();
     }
 
-    /** No consumer needs a message before. */
+    /** The lowest sequence that any consumer may need. */
     public long neededFrom() {
         return byId.values().stream().mapToLong(this::firstNeeded).min().orElse(Long.MAX_VALUE);
     }
 
-    /** No earlier message is kept for this consumer; {@link Long#MAX_VALUE} where there is no such consumer. */
+    /**
+     * The lowest sequence that may be retained for this consumer; {@link Long#MAX_VALUE} if the consumer is unknown.
+     */
     public long neededFrom(String id) {
         ConsumerState state = byId.get(id);
         if (state == null) {
             return Long.MAX_VALUE;
         }
-        // What a consumer gave up in older logs has no row, and may lie anywhere.
-        return rules.get().isAtLeast(ApplyVersion.FORMAT_6) && state.mayHaveGivenUp() ? 1 : firstNeeded(state);
+        // Messages that exhausted max_deliver under older log entries have no row and may be at any sequence.
+        return applyVersion.get().isAtLeast(ApplyVersion.FORMAT_6) && state.mayHaveExhausted() ? 1 : firstNeeded(state);
     }
 
     private long firstNeeded(ConsumerState state) {
-        return Math.min(state.neededFrom(), givenUp.first(state.id()));
+        return Math.min(state.neededFrom(), exhausted.first(state.id()));
     }
 
-    /** True where some consumer whose filter takes the subject hasn't settled the sequence. */
+    /** Whether any consumer whose filter matches the subject has not settled the sequence. */
     public boolean isNeeded(Reads reads, long sequence, String subject) {
         ConsumerState last = lastNeeder;
         return last != null && last.filter().matches(subject) && needs(reads, last, sequence)
@@ -283,13 +290,13 @@ public final class Consumers {
     }
 
     private boolean needs(Reads reads, ConsumerState state, long sequence) {
-        return state.needs(sequence) || givenUp.holds(reads, state.id(), sequence);
+        return state.needs(sequence) || exhausted.holds(reads, state.id(), sequence);
     }
 
     /**
-     * Messages were removed in this entry: pending ones go, floors move.
+     * Drops the pending deliveries of messages that this entry removed, and advances the ack floors.
      *
-     * @param firstSequence as the stream shows it, now that they are gone
+     * @param firstSequence the stream's reported first sequence after the removal
      */
     public void removed(
             Position position,
@@ -297,7 +304,7 @@ public final class Consumers {
             WriteBatch batch,
             long firstSequence,
             List<StreamEffect> effects) {
-        givenUp.trim(batch, firstSequence);
+        exhausted.trim(batch, firstSequence);
         boolean isPrefix = removed.cause() == Cause.PURGE && isPrefix(removed, firstSequence);
         for (ConsumerState state : isPrefix ? byId.values() : awaiting(removed.ranges())) {
             List<RemovedDelivery> dropped = dropPending(state, removed.ranges());
@@ -314,7 +321,7 @@ public final class Consumers {
         }
     }
 
-    /** The consumers that may wait for acks of removed messages, in the order of their ids. */
+    /** The consumers that may have pending messages in the ranges, sorted by ID. */
     private Collection<ConsumerState> awaiting(List<SequenceRange> ranges) {
         TreeMap<String, ConsumerState> found = new TreeMap<>();
         for (SequenceRange range : ranges) {
@@ -334,7 +341,7 @@ public final class Consumers {
         return dropped;
     }
 
-    /** A purge of all, up to a sequence, or but for the newest: it has left nothing before what is there now. */
+    /** Whether all removed messages precede the remaining ones, as in a full purge or one with a sequence or keep. */
     private static boolean isPrefix(StreamEffect.MessagesRemoved removed, long firstSequence) {
         for (SequenceRange range : removed.ranges()) {
             if (range.last() >= firstSequence) {

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The time zones by which one command is applied: those that its leader has put into the entry. */
-public record EntryZones(List<ZoneOffsets> carried, ApplyVersion rules) {
+/** The time zones available while one command is applied: those that the leader put into the entry. */
+public record EntryZones(List<ZoneOffsets> carried, ApplyVersion applyVersion) {
     static final EntryZones NONE = new EntryZones(List.of(), ApplyVersion.CURRENT);
 
-    /** The same with zones from earlier entries. */
+    /** A copy that also has the zones from earlier entries. */
     public EntryZones and(List<ZoneOffsets> earlier) {
-        return new EntryZones(Stream.concat(carried.stream(), earlier.stream()).toList(), rules);
+        return new EntryZones(Stream.concat(carried.stream(), earlier.stream()).toList(), applyVersion);
     }
 
-    /** Empty if a later entry has to bring the zone. */
+    /** Returns empty if a later entry must supply the zone. */
     public Optional<ZoneOffsets> find(String name, long nowNanos) {
         if (name.length() > ZoneOffsets.MAX_NAME_LENGTH) {
             return Optional.of(ZoneOffsets.unknown(name));
@@ -25,7 +25,9 @@ public record EntryZones(List<ZoneOffsets> carried, ApplyVersion rules) {
                 return Optional.of(zone);
             }
         }
-        return rules.isAtLeast(ApplyVersion.FORMAT_7) ? Optional.empty() : Optional.of(JvmZones.find(name, nowNanos));
+        return applyVersion.isAtLeast(ApplyVersion.FORMAT_7)
+                ? Optional.empty()
+                : Optional.of(JvmZones.find(name, nowNanos));
     }
 
     public Optional<ZoneOffsets> known(String name, long nowNanos) {

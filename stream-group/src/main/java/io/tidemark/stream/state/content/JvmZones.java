@@ -13,32 +13,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The time zone database of this JVM, which differs between versions of Java. Leaders read it. Apply reads it only for entries
- * below feature level 7 that don't carry their zone, as the builds that wrote them do.
+ * Reads this JVM's time zone database, which differs between Java versions. Used by leaders. Apply uses the database
+ * only for entries below feature level 7 that do not carry their zone, matching the builds that wrote them.
  */
 public final class JvmZones {
     private static final Duration PAST = Duration.ofDays(366);
 
-    /** Longer than {@code ScheduleTimes} searches. */
+    /** Longer than the period that {@code ScheduleTimes} searches. */
     private static final Duration FUTURE = Duration.ofDays(8 * 366);
 
     private JvmZones() {}
 
-    /** The zone's offsets in the years around a time. {@code Local} is UTC, whichever node leads. */
+    /**
+     * The zone's offsets in the years around a time. {@code Local} means UTC, regardless of which node is the leader.
+     */
     public static ZoneOffsets find(String name, long epochNanos) {
-        ZoneRules rules;
+        ZoneRules applyVersion;
         try {
-            rules = (name.equals("Local") ? ZoneOffset.UTC : ZoneId.of(name)).getRules();
+            applyVersion = (name.equals("Local") ? ZoneOffset.UTC : ZoneId.of(name)).getRules();
         } catch (DateTimeException unknown) {
             return ZoneOffsets.unknown(name);
         }
         Instant now = Instant.EPOCH.plusNanos(epochNanos);
         Instant first = now.minus(PAST);
         List<Period> periods = new ArrayList<>();
-        periods.add(new Period(first.getEpochSecond(), rules.getOffset(first).getTotalSeconds()));
-        for (ZoneOffsetTransition next = rules.nextTransition(first);
+        periods.add(
+                new Period(first.getEpochSecond(), applyVersion.getOffset(first).getTotalSeconds()));
+        for (ZoneOffsetTransition next = applyVersion.nextTransition(first);
                 next != null && next.getInstant().isBefore(now.plus(FUTURE));
-                next = rules.nextTransition(next.getInstant())) {
+                next = applyVersion.nextTransition(next.getInstant())) {
             periods.add(new Period(next.toEpochSecond(), next.getOffsetAfter().getTotalSeconds()));
         }
         return new ZoneOffsets(name, periods);

@@ -6,7 +6,10 @@ import io.tidemark.stream.state.table.BlockInfo;
 import io.tidemark.stream.state.table.Totals;
 import org.jspecify.annotations.Nullable;
 
-/** Which messages a stream holds, for a command that asks for many neighbours and removes none meanwhile. */
+/**
+ * Checks whether messages exist, caching the last block. Suits a command that looks up many adjacent sequences; the
+ * command must not remove messages in between.
+ */
 final class MessageLookup {
     private final StreamContent content;
     private final Reads reads;
@@ -33,12 +36,12 @@ final class MessageLookup {
         return info != null && info.isAlive(sequence);
     }
 
-    /** True where the sequence was given to a message, whether that is still there or not. */
+    /** Whether the sequence has been assigned, even if the message was since removed. */
     boolean hasBegun(long sequence) {
         return sequence <= content.totals.lastSequence;
     }
 
-    /** Null where the message isn't there (any more). */
+    /** Returns null if the message does not exist. */
     @Nullable
     StoredMessage find(long sequence) {
         return holds(sequence) ? content.blocks.find(reads, sequence) : null;

@@ -21,9 +21,11 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Judges what consumers' clients have said and what is to be delivered to them, and records it. One command's. */
+/**
+ * Validates and records consumer progress: clients' acks and the leader's planned deliveries. One instance per command.
+ */
 public final class ProgressValidator {
-    /** An ack of all below settles no more than so many that were given up before. */
+    /** The most exhausted messages that one cumulative ack (ack policy all) settles. */
     private static final int MAX_SETTLED_LATE = 1000;
 
     private final StreamContent content;
@@ -45,14 +47,14 @@ public final class ProgressValidator {
     }
 
     /**
-     * The stream sequences that this newly settled (acked, given up; for ack none: delivered), for retention to look at:
-     * ascending per consumer, may repeat.
+     * The newly settled stream sequences (acked, dead-lettered, or delivered under ack policy none), which retention
+     * must check. Ascending per consumer; may contain duplicates.
      */
     public List<Long> settled() {
         return settled;
     }
 
-    /** Where {@link #settled} has more than one command removes: nothing was settled from here on. */
+    /** The exclusive end of the settled range. Used if {@link #settled} has more messages than one command removes. */
     public long settledEnd() {
         return settled.isEmpty() ? 0 : Math.max(settledEnd, Collections.max(settled) + 1);
     }
@@ -66,33 +68,33 @@ public final class ProgressValidator {
                         false, Collections.nCopies(progress.deliveries().size(), false)));
                 continue;
             }
-            outcomes.add(record(state, progress, command.judgedAlone()));
+            outcomes.add(record(state, progress, command.validatedIndependently()));
             state.save(position.index(), batch);
         }
         return new StreamReply.Progressed(outcomes);
     }
 
-    private ConsumerOutcome record(ConsumerState state, ConsumerProgress progress, boolean judgedAlone) {
+    private ConsumerOutcome record(ConsumerState state, ConsumerProgress progress, boolean validatedIndependently) {
         List<Long> settledHere = new ArrayList<>();
         long floorBefore = state.floorStream();
         boolean isCurrent = progress.resets() == state.resets();
         for (Settlement settlement : progress.settlements()) {
             if (settlement.kind() == Settlement.Kind.POSITION && !isCurrent) {
-                continue; // a position from before the reset
+                continue; // the position predates the reset
             }
             if (retainsByAcks) {
                 settleLate(state, settlement, settledHere);
             }
-            PendingDelivery givenUp = givenUp(state, settlement);
+            PendingDelivery exhausted = exhausted(state, settlement);
             state.settle(position, settlement, settledHere);
-            if (givenUp != null && !state.isPending(givenUp.streamSequence())) {
-                givenUp(state, givenUp, settlement, settledHere);
+            if (exhausted != null && !state.isPending(exhausted.streamSequence())) {
+                exhausted(state, exhausted, settlement, settledHere);
             }
         }
         List<Boolean> recorded = new ArrayList<>(progress.deliveries().size());
         for (Delivery delivery : progress.deliveries()) {
             recorded.add(isCurrent
-                    && (judgedAlone || state.isInTurn(delivery, held))
+                    && (validatedIndependently || state.isInTurn(delivery, held))
                     && state.deliver(position, delivery, held));
         }
         if (state.isUnacked() && retainsByAcks) {
@@ -103,13 +105,13 @@ public final class ProgressValidator {
         return new ConsumerOutcome(true, recorded);
     }
 
-    /** A consumer without acks of its own has got all from a sequence up to its floor. */
+    /** For a consumer without per-message acks, settles the messages from {@code from} up to the ack floor. */
     private void reached(ConsumerState state, long from, List<Long> settledHere) {
         long last = state.floorStream();
         if (last < from) {
             return;
         }
-        // A work queue's are removed at once: they are no more than may be unacked.
+        // Work queue messages are removed in one step, because the limit on unacked messages bounds their number.
         boolean isShared = content.config.retention() == StreamConfig.Retention.INTEREST;
         int limit = isShared ? content.maxRemoved + 1 : Integer.MAX_VALUE;
         StreamReader.Runs settle = (first, end) -> {
@@ -121,11 +123,11 @@ public final class ProgressValidator {
         long readTo = from - 1;
         do {
             readTo = reader.positions(state.filter(), readTo + 1, last, limit, settle);
-        } while (readTo < last && settledHere.size() < limit && content.follows(ApplyVersion.FORMAT_6));
+        } while (readTo < last && settledHere.size() < limit && content.appliesAtLeast(ApplyVersion.FORMAT_6));
         settledEnd = Math.max(settledEnd, last + 1);
     }
 
-    /** An ack of a message that isn't pending any more, because it was given up, still frees it. */
+    /** A late ack still releases a message that is no longer pending because it exhausted {@code max_deliver}. */
     private void settleLate(ConsumerState state, Settlement settlement, List<Long> settledHere) {
         boolean acknowledges =
                 settlement.kind() == Settlement.Kind.ACK || settlement.kind() == Settlement.Kind.TERMINATE;
@@ -134,7 +136,7 @@ public final class ProgressValidator {
             return;
         }
         long first = state.config().ackPolicy() == ConsumerConfig.AckPolicy.ALL ? 0 : sequence;
-        settledHere.addAll(content.consumers.givenUp.settle(batch, state.id(), first, sequence, MAX_SETTLED_LATE));
+        settledHere.addAll(content.consumers.exhausted.settle(batch, state.id(), first, sequence, MAX_SETTLED_LATE));
         if (state.isPending(sequence)) {
             return;
         }
@@ -144,41 +146,45 @@ public final class ProgressValidator {
         }
     }
 
-    private static @Nullable PendingDelivery givenUp(ConsumerState state, Settlement settlement) {
+    private static @Nullable PendingDelivery exhausted(ConsumerState state, Settlement settlement) {
         return isSpent(settlement) || settlement.kind() == Settlement.Kind.TERMINATE
                 ? state.pending(settlement.streamSequence())
                 : null;
     }
 
-    /** It was delivered as often as may be. */
+    /** Whether the message reached {@code max_deliver}. */
     private static boolean isSpent(Settlement settlement) {
         return settlement.kind() == Settlement.Kind.GIVE_UP || settlement.kind() == Settlement.Kind.SET_ASIDE;
     }
 
-    private void givenUp(ConsumerState state, PendingDelivery givenUp, Settlement settlement, List<Long> settledHere) {
+    private void exhausted(
+            ConsumerState state, PendingDelivery exhausted, Settlement settlement, List<Long> settledHere) {
         if (!state.deadLetters().isEmpty()) {
-            bury(state, givenUp, settlement, settledHere);
+            deadLetter(state, exhausted, settlement, settledHere);
         } else if (settlement.kind() == Settlement.Kind.SET_ASIDE && retainsByAcks) {
-            content.consumers.givenUp.add(batch, state.id(), givenUp.streamSequence());
+            content.consumers.exhausted.add(batch, state.id(), exhausted.streamSequence());
         }
     }
 
-    /** The stream that gets the consumer's dead letters is to get this one; here it counts as acked. */
-    private void bury(ConsumerState state, PendingDelivery givenUp, Settlement settlement, List<Long> settledHere) {
-        StoredMessage message = held.find(givenUp.streamSequence());
+    /**
+     * Queues a copy of the message for the consumer's dead-letter stream. In this stream the message counts as acked.
+     */
+    private void deadLetter(
+            ConsumerState state, PendingDelivery exhausted, Settlement settlement, List<Long> settledHere) {
+        StoredMessage message = held.find(exhausted.streamSequence());
         if (message == null) {
             return;
         }
         boolean isSpent = isSpent(settlement);
         if (isSpent) {
-            settledHere.add(givenUp.streamSequence());
+            settledHere.add(exhausted.streamSequence());
         }
         String words = settlement.reason().isEmpty() ? "" : ": " + settlement.reason();
-        DeadLetters.Obituary why = new DeadLetters.Obituary(
+        DeadLetters.DeadLetterInfo why = new DeadLetters.DeadLetterInfo(
                 content.config.name(),
                 state.config().name(),
                 isSpent ? "max deliveries" : "terminated" + words,
-                givenUp.count(),
+                exhausted.count(),
                 position.timeNanos());
         int lost = DeadLetters.add(
                 batch, content.stream, state.deadLetters(), DeadLetters.copy(message, why), DeadLetters.MAX_WAITING);

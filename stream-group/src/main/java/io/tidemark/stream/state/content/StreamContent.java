@@ -22,7 +22,7 @@ import io.tidemark.stream.state.table.Totals;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of one stream that its commands work on. Owned by the apply thread. */
+/** The mutable state of one stream, on which commands operate. Owned by the apply thread. */
 public final class StreamContent {
     private static final Subject ANY = new Subject(">");
 
@@ -34,25 +34,25 @@ public final class StreamContent {
     public final DueTable due;
     public final StagedBatches batches;
     public final Consumers consumers;
-    /** How many messages one command removes at most; the rest is left to later ones. */
+    /** The most messages that one command removes. Later commands remove the rest. */
     public final int maxRemoved;
 
     /**
-     * Some of the messages are still to be removed by {@code IncrementalRemoval}: until then the limits of the whole stream take nothing
-     * away, and refuse nothing.
+     * Whether an {@code IncrementalRemoval} is in progress. Until the removal finishes, the stream-wide limits neither
+     * evict nor refuse messages.
      */
     public boolean isRemoving;
 
-    /** Those of the entry that is being applied. */
-    public ApplyVersion rules = ApplyVersion.CURRENT;
+    /** The apply version of the current entry. */
+    public ApplyVersion applyVersion = ApplyVersion.CURRENT;
 
     public EntryZones zones = EntryZones.NONE;
 
-    /** How many more subjects the command may walk for publishers' expectations. */
+    /** The number of subjects that the current command may still search for expectation headers. */
     public long subjectsToSearch;
 
     public StreamConfig config;
-    /** No message before it is left that {@code max_age} may remove. */
+    /** No message below this sequence is subject to {@code max_age}. */
     public long agedFrom = 1;
 
     private @Nullable SubjectTransform mappedFor;
@@ -70,25 +70,27 @@ public final class StreamContent {
         dedup = new DedupWindow(stream);
         due = new DueTable(stream);
         batches = new StagedBatches(stream);
-        consumers = new Consumers(stream, () -> rules);
+        consumers = new Consumers(stream, () -> applyVersion);
     }
 
-    /** Whether the entry that is being applied knows these rules. */
-    public boolean follows(ApplyVersion wanted) {
-        return rules.isAtLeast(wanted);
+    /** Whether the current entry's apply version is at least {@code wanted}. */
+    public boolean appliesAtLeast(ApplyVersion wanted) {
+        return applyVersion.isAtLeast(wanted);
     }
 
-    /** Whether the entry has to look for {@link PendingDeletes} messages. Entries up to format 5 take them for present. */
+    /**
+     * Whether the entry must check for {@link PendingDeletes}. Entries up to format 5 treat such messages as present.
+     */
     public boolean mayHoldPendingDeletes() {
-        return follows(ApplyVersion.FORMAT_6) && totals.mayHoldPendingDeletes();
+        return appliesAtLeast(ApplyVersion.FORMAT_6) && totals.mayHoldPendingDeletes();
     }
 
-    /** The messages that the entry takes for gone, until it begins another removal. */
+    /** The messages that the entry treats as deleted. Valid until the entry starts another removal. */
     public PendingDeletes pendingDeletes(Reads reads) {
         return new PendingDeletes(reads, stream, totals, mayHoldPendingDeletes(), null);
     }
 
-    /** A subject's last message; null where it has none, or only doomed ones. */
+    /** A subject's last message; null if there is none or all are pending deletion. */
     public @Nullable StoredMessage last(Reads reads, Bytes subject) {
         SubjectSummary summary = subjects.find(reads, subject);
         return summary == null || pendingDeletes(reads).includesAll(subject, summary)
@@ -96,24 +98,24 @@ public final class StreamContent {
                 : blocks.find(reads, summary.last.sequence());
     }
 
-    /** Whether the totals count messages that are about to go: the oldest must not be discarded for their sake. */
+    /** Whether the totals include messages about to be removed, which must not cause the oldest to be discarded. */
     public boolean defersDiscarding() {
         return isRemoving || totals.holdsPendingDeletes;
     }
 
     private boolean isCompressed() {
-        return config.compression() == StreamConfig.Compression.S2 && follows(ApplyVersion.FORMAT_6);
+        return config.compression() == StreamConfig.Compression.S2 && appliesAtLeast(ApplyVersion.FORMAT_6);
     }
 
-    /** Takes over what a log has left. */
+    /** Loads the stored state. */
     public void open(Reads reads) {
         batches.open(reads);
         Bytes aged = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.AGED_ROW));
         agedFrom = aged == null ? 1 : new BytesReader(aged).i64();
     }
 
-    /** Whether the config names this subject. */
-    @SuppressWarnings("ReferenceEquality") // Comparing thousands of subjects for each message would take too long.
+    /** Whether the stream's configured subjects match this subject. */
+    @SuppressWarnings("ReferenceEquality") // Comparing thousands of subjects for each message would be too slow.
     public boolean takes(String subject) {
         SubjectFilter filter = taken;
         if (filter == null || takenFor != config) {
@@ -124,7 +126,7 @@ public final class StreamContent {
         return !config.subjects().isEmpty() && (filter.isAll() ? ANY.matches(subject) : filter.matches(subject));
     }
 
-    /** What changes the subjects of published messages; null where nothing does. */
+    /** The stream's subject transform; null if there is none. */
     public @Nullable SubjectMapper mapper() {
         SubjectTransform transform = config.features().transform();
         if (!Objects.equals(transform, mappedFor)) {

@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each source has contributed to a counter, by stream and subject: {@code {"EU":{"hits":"12"}}}. Every message of the
- * counter carries it in a header. Names are kept as JSON writes them.
+ * Each source's contribution to a counter, by stream and subject: {@code {"EU":{"hits":"12"}}}. Every message of the
+ * counter carries this value in a header. Names are kept in JSON-quoted form.
  */
 public final class CounterSources {
     public static final String HEADER = "Nats-Counter-Sources";
 
-    /** A name, and behind it the beginning of a stream's subjects or a subject's sum. */
+    /** Matches a JSON name followed by either the start of a stream's object or a subject's total. */
     private static final Pattern MEMBER = Pattern.compile("[{,](\"(?:[^\"\\\\]++|\\\\.)*+\"):(?:(?=\\{)|\"(-?\\d+)\")");
 
     private final Map<String, Map<String, BigInteger>> sums = new TreeMap<>();
@@ -35,7 +35,7 @@ public final class CounterSources {
         }
     }
 
-    /** Returns the sum that the origin's subject had before; null where none is known. */
+    /** Returns the previous total of the source's subject; null if none is known. */
     public @Nullable BigInteger put(SourceHeader origin, BigInteger sum) {
         return sums.computeIfAbsent(quoted(origin.stream()), stream -> new TreeMap<>())
                 .put(quoted(origin.subject()), sum);
@@ -51,7 +51,7 @@ public final class CounterSources {
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    /** Escaped as Go does it, so that the names in a backup of nats-server are found again. */
+    /** Escapes as Go does, so that the names in a nats-server backup match. */
     private static String quoted(String name) {
         StringBuilder json = new StringBuilder("\"");
         for (int i = 0; i < name.length(); i++) {

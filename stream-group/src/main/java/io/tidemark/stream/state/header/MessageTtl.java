@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The value of {@code Nats-TTL}: a Go duration of a second or more, whole seconds, or {@code never}. */
+/** Parses {@code Nats-TTL}: a Go duration of at least one second, a number of seconds, or {@code never}. */
 public final class MessageTtl {
-    /** The stream's age doesn't count for the message either. */
+    /** The message never expires, not even by the stream's {@code max_age}. */
     public static final long NEVER = -1;
 
     static final long INVALID = 0;
@@ -31,7 +31,10 @@ public final class MessageTtl {
         return nanos(value) != INVALID;
     }
 
-    /** Whole seconds, in nanoseconds; {@link #NEVER}; {@link #INVALID}. What is beyond a long is its largest value. */
+    /**
+     * Returns the TTL in nanoseconds (rounded down to whole seconds, capped at {@code Long.MAX_VALUE}), {@link #NEVER}
+     * or {@link #INVALID}.
+     */
     public static long nanos(String value) {
         if (Text.toLowerCase(value).equals("never")) {
             return NEVER;
@@ -58,7 +61,7 @@ public final class MessageTtl {
         return isTooLarge ? Long.MAX_VALUE : seconds.longValue() * SECOND_NANOS;
     }
 
-    /** When a message of that time goes. */
+    /** The expiry time of a message stored at {@code timeNanos}. */
     public static long expiresAt(long timeNanos, long ttlNanos) {
         return ttlNanos > Long.MAX_VALUE - timeNanos ? Long.MAX_VALUE - 1 : timeNanos + ttlNanos;
     }

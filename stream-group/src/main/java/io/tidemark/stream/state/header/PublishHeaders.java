@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a publisher's headers ask of a stream. Names are case-sensitive; the first one of a name counts; an empty value is
- * absent unless said otherwise. The scan looks only at lines that begin with {@code Nats-}.
+ * The JetStream headers of a published message. Names are case-sensitive, the first value of a name wins, and an empty
+ * value counts as absent unless noted. Only lines that start with {@code Nats-} are parsed.
  */
 public final class PublishHeaders {
     public static final PublishHeaders NONE = new PublishHeaders();
@@ -36,7 +36,7 @@ public final class PublishHeaders {
 
     public @Nullable String batchSequence;
 
-    /** Empty where the header is there without a value. */
+    /** Empty if the header is present without a value. */
     public @Nullable String batchCommit;
 
     public @Nullable String requiredLevel;
@@ -136,7 +136,7 @@ public final class PublishHeaders {
         return found;
     }
 
-    /** The block with nothing behind the version in its first line; empty where that leaves no header. */
+    /** Strips the status from the block's first line. Returns an empty block if no header remains. */
     public static Bytes withoutStatus(Bytes block) {
         int version = "NATS/1.0".length();
         byte[] array = block.array();

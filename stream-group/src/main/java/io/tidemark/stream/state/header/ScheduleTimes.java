@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a schedule is due: {@code @at <RFC 3339>}, {@code @every <duration>}, or a cron pattern of six fields (second, minute,
- * hour, day of month, month, day of week), {@code @daily} and the like being short for one. Whole seconds, but for
- * {@code @at}. Times are nanoseconds since the epoch.
+ * Computes when a schedule is due. A pattern is {@code @at <RFC 3339>}, {@code @every <duration>}, a six-field cron
+ * expression (second, minute, hour, day of month, month, day of week), or a cron alias such as {@code @daily}. Due
+ * times are whole seconds, except for {@code @at}. Times are nanoseconds since the epoch.
  */
 public final class ScheduleTimes {
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -56,10 +56,11 @@ public final class ScheduleTimes {
     /** The values that a cron field allows. */
     private record Field(BitSet allowed, boolean isAny) {}
 
-    /** Null where the pattern means nothing, or nothing with a zone. */
-    public static @Nullable ScheduleTimes parse(String pattern, @Nullable ZoneOffsets given, ApplyVersion rules) {
+    /** Returns null if the pattern is invalid, or if a zone is given and the pattern does not support one. */
+    public static @Nullable ScheduleTimes parse(
+            String pattern, @Nullable ZoneOffsets given, ApplyVersion applyVersion) {
         if (pattern.startsWith("@at ") || pattern.startsWith("@every ")) {
-            return given == null ? parseSimple(pattern, rules.isAtLeast(ApplyVersion.FORMAT_7)) : null;
+            return given == null ? parseSimple(pattern, applyVersion.isAtLeast(ApplyVersion.FORMAT_7)) : null;
         }
         ZoneOffsets zone = given == null ? ZoneOffsets.UTC : given;
         String[] texts = Text.strip(NAMED.getOrDefault(pattern, pattern)).split("\\s+");
@@ -78,7 +79,10 @@ public final class ScheduleTimes {
         return new ScheduleTimes(0, 0, fields, zone);
     }
 
-    /** @param isBounded false for entries of earlier formats: their times overflow, and one at the epoch makes apply throw */
+    /**
+     * @param isBounded false for entries of earlier formats, in which times may overflow and a time at the epoch makes
+     *     apply throw
+     */
     private static @Nullable ScheduleTimes parseSimple(String pattern, boolean isBounded) {
         String value = Text.strip(pattern.substring(pattern.indexOf(' ') + 1));
         if (pattern.startsWith("@every")) {
@@ -131,12 +135,14 @@ public final class ScheduleTimes {
         return isNumber ? Text.parseInt(text) : Integer.MIN_VALUE;
     }
 
-    /** True where it is due again after it was. */
+    /** Whether the schedule fires more than once. */
     public boolean isRecurring() {
         return atNanos == 0;
     }
 
-    /** The first time behind {@code afterNanos}; for {@code @at} its time, however long ago. 0 where there is none. */
+    /**
+     * The first due time after {@code afterNanos}; 0 if there is none. For {@code @at}, the given time even if past.
+     */
     public long next(long afterNanos) {
         if (!isRecurring()) {
             return atNanos;
@@ -152,7 +158,7 @@ public final class ScheduleTimes {
             if (candidate == MATCHES) {
                 return at * SECOND_NANOS;
             }
-            // If clocks go back by half an hour, the next full hour can lie before this second.
+            // If clocks go back by half an hour, the next full hour can be before this second.
             at = Math.max(candidate, at + 1);
         }
         return 0;
@@ -181,7 +187,7 @@ public final class ScheduleTimes {
         return changed(second, time -> time.truncatedTo(unit));
     }
 
-    /** The instant after a change of the local time. */
+    /** The instant that results from applying {@code change} to the local time. */
     private long changed(long second, UnaryOperator<LocalDateTime> change) {
         return zone.instantOf(change.apply(local(second)).toEpochSecond(ZoneOffset.UTC), zone.offsetAt(second));
     }
@@ -194,7 +200,7 @@ public final class ScheduleTimes {
         return fields.get(field).allowed.get(value);
     }
 
-    /** Where both days are restricted, one of them is enough. */
+    /** If both day of month and day of week are restricted, matching either is enough. */
     private boolean allowsDay(LocalDateTime time) {
         boolean ofMonth = allows(3, time.getDayOfMonth());
         boolean ofWeek = allows(5, time.getDayOfWeek().getValue() % 7);

@@ -9,7 +9,7 @@ import io.tidemark.stream.state.table.BlockInfo;
 import io.tidemark.stream.state.table.BlockLog;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all blocks and leaves out what doesn't pass. */
+/** A cursor that reads every block and skips the messages that do not match the filter. */
 final class BlockCursor implements MessageCursor {
     private final Reads reads;
     private final BlockLog log;
@@ -47,7 +47,7 @@ final class BlockCursor implements MessageCursor {
         return true;
     }
 
-    /** As {@link #next}, but ends with the open block. */
+    /** Like {@link #next}, but stops at the end of the current block. */
     boolean nextInBlock() {
         MessageBlock.Walk current = walk;
         BlockInfo of = info;
@@ -61,7 +61,7 @@ final class BlockCursor implements MessageCursor {
         return false;
     }
 
-    /** Opens the next block; null where there is none. */
+    /** Opens the next block; returns null if there is none. */
     @Nullable
     BlockInfo nextBlock() {
         if (!blocks.next() || blocks.info().firstSequence() > to) {

@@ -5,17 +5,17 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Living messages with consecutive sequences, in one block that is in memory.
+ * A run of live messages with consecutive sequences in one in-memory block.
  *
- * @param index where the first of them is in the block
+ * @param index the offset of the first message in the block
  * @param count at least 1
- * @param timeNanos of the messages that have no time of their own
+ * @param timeNanos the timestamp of messages that have none of their own
  */
 public record BlockSlice(MessageBlock block, int index, int count, long firstSequence, long timeNanos) {
     /**
-     * All that live without a gap from the block's message {@code index} on; null where that one doesn't.
+     * The longest run of live messages that starts at {@code index}; null if that message is deleted.
      *
-     * @param blockSequence of the block's first message
+     * @param blockSequence the sequence of the block's first message
      */
     public static @Nullable BlockSlice from(
             MessageBlock block, int index, long blockSequence, long timeNanos, BitSet deleted) {
@@ -24,7 +24,7 @@ public record BlockSlice(MessageBlock block, int index, int count, long firstSeq
         return count > 0 ? new BlockSlice(block, index, count, blockSequence + index, timeNanos) : null;
     }
 
-    /** The first of them; null for none. */
+    /** A slice with at most the first {@code messages} messages; null if that is none. */
     public @Nullable BlockSlice atMost(long messages) {
         if (messages >= count) {
             return this;

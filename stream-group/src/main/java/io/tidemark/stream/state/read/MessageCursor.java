@@ -3,13 +3,13 @@ package io.tidemark.stream.state.read;
 import io.tidemark.stream.model.message.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A walk over messages, ascending. Starts before the first. One thread; close it. */
+/** Iterates over messages in ascending order, starting before the first. Not thread-safe; must be closed. */
 public interface MessageCursor extends AutoCloseable {
     boolean next();
 
     StoredMessage message();
 
-    /** The messages that it goes to next, as far as they are at hand; null where none is. */
+    /** The upcoming messages that are already in memory; null if there are none. */
     default @Nullable BlockSlice following() {
         return null;
     }

@@ -9,31 +9,32 @@ import io.tidemark.stream.state.table.SubjectIndex;
 import io.tidemark.stream.state.table.Totals;
 
 /**
- * Finds what passes a filter by reading messages, where that costs less than the subjects' index. The index is sorted by subject,
- * so a filter with wildcards walks all subjects that begin as it does, however few messages are in question.
+ * Finds the messages that match a filter by scanning blocks, when that is cheaper than using the subject index. The
+ * index is sorted by subject, so a wildcard filter visits every subject with the same literal prefix, however few
+ * messages are in range.
  */
 final class NearbyScan {
-    /** Where a stream has more subjects than this, looking at so many messages costs less than a walk over its subjects. */
+    /** If a stream has more subjects than this, scanning this many messages is cheaper than scanning the subjects. */
     private static final int NEAR = 256;
 
     private static final int NEAREST = 16;
 
-    /** Near messages are read on the off chance only up to this average size. */
+    /** Nearby messages are scanned speculatively only if the mean message size is below this. */
     private static final int MAX_NEAR_BYTES = 4096;
 
-    /** A walk over so few subjects costs no more than opening a block. */
+    /** Scanning this many subjects costs no more than opening a block. */
     private static final int FEW_SUBJECTS = 32;
 
-    /** So many small messages are read in the time of one subject. */
+    /** The number of small messages that can be read in the time of one subject. */
     private static final int MESSAGES_PER_SUBJECT = 8;
 
-    /** So many bytes of a message cost as much as a small one. */
+    /** Each this many bytes of a message cost as much as one small message. */
     private static final int SMALL_BYTES = 256;
 
-    /** Where so many of the near ones pass, the next ones are soon found, too. */
+    /** If this many nearby messages match, further matches are likely to be close too. */
     private static final int DENSE = 8;
 
-    /** Asking a subject for its next message may cost as much as a walk over so many. */
+    /** Looking up one subject's next message can cost as much as scanning this many subjects. */
     private static final int SUBJECTS_PER_QUESTION = 4;
 
     private final Reads reads;
@@ -50,12 +51,12 @@ final class NearbyScan {
         totals = blocks.totals();
     }
 
-    /** Whether counting from a sequence to the stream's end costs less by reading than by a walk over the subjects. */
+    /** Whether counting from a sequence to the end of the stream is cheaper by scanning messages than subjects. */
     boolean areSoonerCounted(long from) {
         return isWorthReading(subjectsLikeReading(from));
     }
 
-    /** The same for finding the next ones, which may end long before the stream does. */
+    /** The same decision for finding the next matches, which may stop long before the end of the stream. */
     boolean areSoonerFound(long from) {
         long subjects = subjectsLikeReading(from);
         if (subjects <= NEAR) {
@@ -64,7 +65,7 @@ final class NearbyScan {
         return isWorthReading(NEAR) && (areDense(Math.max(from, totals.firstSequence)) || isWorthReading(subjects));
     }
 
-    /** How many subjects are walked in the time that reading all from a sequence on takes. */
+    /** The cost of reading all messages from a sequence on, expressed as a number of subjects scanned. */
     private long subjectsLikeReading(long from) {
         double messages = Math.max(0, totals.lastSequence - Math.max(from, totals.firstSequence) + 1);
         return Math.max(FEW_SUBJECTS, subjectsLike(messages));
@@ -74,7 +75,7 @@ final class NearbyScan {
         return (long) (messages * (1 + meanBytes() / SMALL_BYTES) / MESSAGES_PER_SUBJECT);
     }
 
-    /** What passes from a sequence on. Close it. */
+    /** A cursor over the matching messages from a sequence on. Must be closed. */
     MessageCursor from(long sequence) {
         return totals.awaitsRepair() ? new BlockCursor(reads, blocks, filter, sequence) : new Leaping(sequence);
     }
@@ -83,7 +84,7 @@ final class NearbyScan {
         return meanBytes() < MAX_NEAR_BYTES && count(from, from + NEAR, DENSE) == DENSE;
     }
 
-    /** How many pass between two sequences (inclusive), counted up to {@code max}. */
+    /** Counts the matches between two sequences (inclusive), up to {@code max}. */
     long count(long from, long to, long max) {
         long count = 0;
         try (MessageCursor messages = between(from, to)) {
@@ -94,7 +95,7 @@ final class NearbyScan {
         return count;
     }
 
-    /** The last sequence that passes, where it is close before {@code upTo} and the subjects are many; else 0. */
+    /** The last matching sequence, if shortly before {@code upTo} and the stream has many subjects; otherwise 0. */
     long last(long upTo) {
         if (meanBytes() >= MAX_NEAR_BYTES || !isWorthReading(FEW_SUBJECTS)) {
             return 0;
@@ -114,7 +115,7 @@ final class NearbyScan {
         return totals.bytes / Math.max(1, totals.messages);
     }
 
-    /** Whether reading that costs as much as a walk over so many subjects may take the place of the filter's own walk. */
+    /** Whether a message scan that costs as much as scanning this many subjects may replace the index scan. */
     private boolean isWorthReading(long subjects) {
         return totals.subjects > NEAR
                 && !totals.mayOverlap()
@@ -125,7 +126,9 @@ final class NearbyScan {
         return new BlockCursor(reads, blocks, filter, Math.max(from, totals.firstSequence), to);
     }
 
-    /** Reads blocks. Once those in which nothing passes have cost as much as the index would, that says where to go on. */
+    /**
+     * Scans blocks. Once the blocks without a match have cost as much as an index lookup, uses the index to skip ahead.
+     */
     private final class Leaping implements MessageCursor {
         private BlockCursor reading;
 

@@ -19,8 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that a purge, a roll-up or a lowered limit per subject has removed for clients, and that later commands take out
- * of the tables; for readers also those that have {@link PendingExpiry}. As one view sees them; one thread.
+ * The messages that a purge, a rollup or a lowered per-subject limit has logically deleted, and that later commands
+ * will remove from the tables. For readers, also includes {@link PendingExpiry} messages. Reflects one view; not
+ * thread-safe.
  */
 public final class PendingDeletes {
     private static final int MAX_REMEMBERED = 10_000;
@@ -29,9 +30,9 @@ public final class PendingDeletes {
     private final int stream;
     private final Totals totals;
     private final List<Reach> purges;
-    /** 0 where no subject holds more than it may. */
+    /** The per-subject limit that is being enforced; 0 if no subject exceeds the limit. */
     private final long perSubject;
-    /** By subject: the oldest sequence that the limit has room for. */
+    /** For each subject, the oldest sequence within the limit. */
     private final Map<String, Long> oldestKept = new HashMap<>();
 
     private final @Nullable PendingExpiry pendingExpiry;
@@ -67,7 +68,7 @@ public final class PendingDeletes {
         return goesWithOlder(subject, sequence) || pendingExpiry != null && pendingExpiry.includes(subject, sequence);
     }
 
-    /** The newest message of the present subject that isn't doomed, from one of its sequences backward; 0 where all are. */
+    /** The current subject's newest sequence at or before {@code from} that is not pending deletion; 0 if none. */
     long newestSpared(SubjectMatches matches, long from) {
         String name = matches.subject().utf8();
         if (!includes(name, from)) {
@@ -90,7 +91,7 @@ public final class PendingDeletes {
         return spared[0];
     }
 
-    /** Whether a removal takes the message that takes all older ones of its subject, too. */
+    /** Whether the message is covered by a removal that also covers all older messages of the subject. */
     private boolean goesWithOlder(String subject, long sequence) {
         if (isPurged(subject, sequence)) {
             return true;
@@ -101,12 +102,12 @@ public final class PendingDeletes {
         return perSubject > 0 && sequence < oldestKept.computeIfAbsent(subject, this::findOldestKept);
     }
 
-    /** Whether a subject's newest message is doomed, and so all of them. A limit spares the newest. */
+    /** Whether a purge covers the subject's newest message, and therefore all. A limit always keeps the newest. */
     public boolean includesAll(Bytes subject, SubjectSummary summary) {
         return !purges.isEmpty() && isPurged(subject.utf8(), summary.last.sequence());
     }
 
-    /** How many of a subject's messages no purge takes, up to {@code most}. */
+    /** Counts the subject's messages that no purge covers, up to {@code most}. */
     public long unpurged(Bytes subject, SubjectSummary summary, long most) {
         String name = subject.utf8();
         if (!isPurged(name, summary.firstBound)) {
@@ -144,11 +145,11 @@ public final class PendingDeletes {
             kept.accept(sequence);
             return kept.getCount() < perSubject;
         });
-        // Behind a cut, the summary counts more than is found.
+        // After a prefix truncation, the summary's count can exceed the number of messages found.
         return kept.getCount() < perSubject ? 0 : kept.getMin();
     }
 
-    /** The cursor's other messages. */
+    /** Wraps a cursor so that messages pending deletion are skipped. */
     MessageCursor leftOutOf(MessageCursor all) {
         return isEmpty()
                 ? all

@@ -16,19 +16,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that an unfinished removal by age or by lost interest has yet to reach. Readers leave them out; apply takes them
- * for present, as every build has. Unlike a purge, such a removal may spare older messages of their subjects. As one view sees
- * them; one thread.
+ * The messages that an unfinished removal by age or by loss of interest has not yet reached. Readers skip them; apply
+ * treats them as present, as all builds do. Unlike a purge, such a removal may keep older messages of the same subject.
+ * Reflects one view; not thread-safe.
  */
 public final class PendingExpiry {
     private final Reads reads;
     private final int stream;
     private final BlockLog blocks;
 
-    /** What was stored at or before it is too old; 0 where nothing is. */
+    /** Messages stored at or before this time have expired; 0 if none have. */
     private final long cutoffNanos;
 
-    /** Where messages may lie that no consumer needs; null where none do. */
+    /** The range that may hold messages that no consumer needs; null if there is none. */
     private final @Nullable SequenceRange unswept;
 
     private @Nullable BlockInfo block;
@@ -43,9 +43,9 @@ public final class PendingExpiry {
     }
 
     /**
-     * Null where no such removal is under way.
+     * Returns null if no such removal is in progress.
      *
-     * @param byInterest false saves a row's read, and finds only what is too old
+     * @param byInterest if false, only expiry by age is checked, which saves reading a row
      */
     static @Nullable PendingExpiry find(Reads reads, int stream, BlockLog blocks, boolean byInterest) {
         SequenceRange unswept = byInterest ? RemovalRows.unswept(reads, stream) : null;
@@ -58,7 +58,7 @@ public final class PendingExpiry {
         return isTooOld(sequence) || isUnneeded(subject, sequence);
     }
 
-    /** The highest sequence below a lapsed message at which one of its subject may be spared. */
+    /** Given a message pending expiry, the highest lower sequence at which a message of the subject may survive. */
     long nextBelow(String subject, long sequence) {
         boolean isBelowAllNeeds = isUnswept(sequence)
                 && Stream.concat(consumers().all().stream(), consumers().filtered(subject).stream())

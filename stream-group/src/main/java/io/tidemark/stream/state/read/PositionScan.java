@@ -14,15 +14,16 @@ import java.util.BitSet;
 import java.util.PriorityQueue;
 
 /**
- * Where the next messages are that pass a filter, without reading more than it takes to find some. Their neighbours are
- * looked through first. Where none of them passes, the subjects' index tells, however far away the next one is. A filter that names
- * its subjects and is far behind asks their summaries first: where they begin, and whether they are rare.
+ * Finds the sequences of the next messages that match a filter, reading as little as possible. Nearby blocks are
+ * scanned first. If too few messages match there, the subject index finds the next matches at any distance. A literal
+ * filter that starts far from the end checks the subject summaries first, to learn where the subjects start and whether
+ * they are sparse.
  */
 final class PositionScan {
-    /** So many neighbours are looked at before the index is asked. */
+    /** The number of nearby messages to scan before using the index. */
     private static final long MAX_VISITED = 4096;
 
-    /** Where fewer than one in so many passes, the index is cheaper. */
+    /** If fewer than one in this many messages match, the index is cheaper. */
     private static final int MAX_PER_FOUND = 32;
 
     private final Reads reads;
@@ -38,7 +39,9 @@ final class PositionScan {
         this.runs = runs;
     }
 
-    /** Finds about {@code limit} runs between two sequences. Returns up to where there are no others. */
+    /**
+     * Finds about {@code limit} runs between two sequences. Returns the sequence up to which the result is complete.
+     */
     long find(SubjectFilter filter, long from, long to, int limit) {
         if (from > to) {
             return to;
@@ -67,7 +70,7 @@ final class PositionScan {
         }
     }
 
-    /** The first one from a sequence on, by the index alone; the stream's last sequence where there is none. */
+    /** The first match at or after a sequence, using only the index; the stream's last sequence if there is none. */
     static long nextByIndex(Reads reads, int stream, BlockLog blocks, SubjectFilter filter, long from) {
         PositionScan scan = new PositionScan(reads, stream, blocks, (first, last) -> {});
         try (SubjectMatches matches = scan.subjects(filter)) {
@@ -150,7 +153,7 @@ final class PositionScan {
         }
     }
 
-    /** The lowest ones of all subjects that pass. */
+    /** Finds the lowest sequences across all matching subjects. */
     private long findByIndex(SubjectMatches matches, long from, long to, int limit) {
         PriorityQueue<Long> lowest = new PriorityQueue<>((one, other) -> Long.compare(other, one));
         while (matches.next()) {
@@ -185,7 +188,7 @@ final class PositionScan {
         }
     }
 
-    /** Returns false where neither this one nor one behind it is among the lowest. */
+    /** Returns false if neither this sequence nor a later one can be among the lowest. */
     private static boolean offer(long sequence, long to, int limit, PriorityQueue<Long> lowest) {
         if (sequence > to || lowest.size() >= limit && sequence > lowest.element()) {
             return false;

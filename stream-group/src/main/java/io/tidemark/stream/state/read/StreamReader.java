@@ -35,66 +35,69 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one stream holds, as one view, batch or store sees it. Sequences are 1-based; 0 means none. Used by one thread; the
- * caller keeps the underlying view open as long as it is used.
+ * Reads one stream's messages and state from a view, batch or store. Sequences start at 1; 0 means none. Not
+ * thread-safe; the caller keeps the view open while the reader is in use.
  */
 public final class StreamReader {
-    /** A filter that so many subjects pass, or more, is served by reading all blocks. */
+    /** If more subjects than this match a filter, the reader scans blocks instead of merging index rows. */
     private static final int MAX_MERGED_SUBJECTS = 64;
 
     private final Reads reads;
     private final int stream;
     private final ReadBlocks read;
-    private final Sight sight;
+    private final Visibility visibility;
     private final boolean hidesPendingDeletes;
     private @Nullable BlockLog blocks;
     private @Nullable PendingDeletes pendingDeletes;
 
-    /** How many more subjects {@link #lastSequence} may walk. Once that is negative, its result doesn't hold. */
+    /**
+     * The number of subjects that {@link #lastSequence} may still scan. Once negative, that method's result is invalid.
+     */
     public long subjectsToSearch = Long.MAX_VALUE;
 
-    /** What a reader makes of messages that are about to be removed. */
-    private enum Sight {
-        /** Finds them; {@link #pendingDeletes} tells which a consumer must not get. */
+    /** How a reader treats messages that are pending deletion. */
+    private enum Visibility {
+        /** Returns them; {@link #pendingDeletes} identifies those that must not be delivered. */
         STORED,
-        /** Hides them, but for the {@link PendingExpiry} ones. */
+        /** Hides them, except for {@link PendingExpiry} messages. */
         APPLY,
         CLIENT,
         CLIENT_OF_INTEREST
     }
 
     public StreamReader(Reads reads, int stream) {
-        this(reads, stream, ReadBlocks.NONE, Sight.STORED);
+        this(reads, stream, ReadBlocks.NONE, Visibility.STORED);
     }
 
-    private StreamReader(Reads reads, int stream, ReadBlocks read, Sight sight) {
+    private StreamReader(Reads reads, int stream, ReadBlocks read, Visibility visibility) {
         this.reads = reads;
         this.stream = stream;
         this.read = read;
-        this.sight = sight;
-        hidesPendingDeletes = sight != Sight.STORED;
+        this.visibility = visibility;
+        hidesPendingDeletes = visibility != Visibility.STORED;
     }
 
     /**
-     * A reader that neither finds nor scans what is {@link PendingDeletes}.
+     * A reader that hides {@link PendingDeletes} from lookups and scans.
      *
-     * @param read of all streams
-     * @param retainsByInterest false where the stream is known not to: that saves a row's read
+     * @param read the block cache shared by all streams
+     * @param retainsByInterest false if the stream is known not to use interest retention, which saves reading a row
      */
     public static StreamReader forClients(Reads reads, int stream, ReadBlocks read, boolean retainsByInterest) {
-        return new StreamReader(reads, stream, read, retainsByInterest ? Sight.CLIENT_OF_INTEREST : Sight.CLIENT);
+        return new StreamReader(
+                reads, stream, read, retainsByInterest ? Visibility.CLIENT_OF_INTEREST : Visibility.CLIENT);
     }
 
-    /** The reader by which apply decides. */
+    /** The reader that apply uses for its decisions. */
     public StreamReader hidingPendingDeletes() {
-        return new StreamReader(reads, stream, read, Sight.APPLY);
+        return new StreamReader(reads, stream, read, Visibility.APPLY);
     }
 
     public PendingDeletes pendingDeletes() {
         if (pendingDeletes == null) {
-            PendingExpiry pendingExpiry = sight == Sight.APPLY
+            PendingExpiry pendingExpiry = visibility == Visibility.APPLY
                     ? null
-                    : PendingExpiry.find(reads, stream, blocks(), sight == Sight.CLIENT_OF_INTEREST);
+                    : PendingExpiry.find(reads, stream, blocks(), visibility == Visibility.CLIENT_OF_INTEREST);
             pendingDeletes = new PendingDeletes(
                     reads, stream, blocks().totals(), blocks().totals().mayHoldPendingDeletes(), pendingExpiry);
         }
@@ -107,19 +110,19 @@ public final class StreamReader {
         return configured == null ? null : configured.config();
     }
 
-    /** The size of the stream's messages, as {@link #state} says. */
+    /** The total size of the stream's messages, as reported by {@link #state}. */
     public long bytes() {
         return totals().bytes;
     }
 
-    /** The size of the messages of atomic batches that aren't committed yet. */
+    /** The total size of the messages in uncommitted atomic batches. */
     public long stagedBytes() {
         StagedBatches batches = new StagedBatches(stream);
         batches.open(reads);
         return batches.bytes();
     }
 
-    /** The size of the dead letters that wait for other streams. */
+    /** The total size of the dead letters queued for other streams. */
     public long deadLetterBytes() {
         return DeadLetters.waitingBytes(reads, stream);
     }
@@ -129,7 +132,7 @@ public final class StreamReader {
         return totals().metaRevision;
     }
 
-    /** True where something is left to be removed or repaired: {@code Free} goes on with it. */
+    /** Whether a removal or repair is unfinished and needs a {@code Free} command to continue. */
     public boolean needsFreeing() {
         return RemovalRows.isLeft(reads, stream)
                 || RemovalRows.isSweepLeft(reads, stream)
@@ -138,27 +141,27 @@ public final class StreamReader {
                 || awaitsRepair();
     }
 
-    /** What was stored at or before this time is being removed for its age, in steps; 0 where nothing is. */
+    /** The cutoff time (inclusive) of an incremental expiry in progress; 0 if there is none. */
     public long expiringUpToNanos() {
         return blocks().totals().expireAtNanos;
     }
 
-    /** True where an entry couldn't be applied: the log takes nothing but a changed config. */
+    /** Whether the stream is halted because an entry could not be applied. Only a config change is then accepted. */
     public boolean hasStopped() {
         return StreamHalt.read(reads, stream) != null;
     }
 
-    /** True while messages that have lost their last consumer are being removed, in steps. */
+    /** Whether messages that no consumer needs any more are being removed incrementally. */
     public boolean isSweepingUnneeded() {
         return RemovalRows.unswept(reads, stream) != null;
     }
 
-    /** Whether messages may be left that were stored in format 1, whose consumers kept no row of what they gave up. */
+    /** Whether messages stored in format 1 may remain. Consumers in that format kept no rows for exhausted messages. */
     public boolean holdsFormat1() {
         return blocks().totals().firstSequence < blocks().totals().measuredFrom;
     }
 
-    /** True while a walk in order may miss messages, see {@code BlockOverlapRepair} and {@code IndexSweep}. */
+    /** Whether a sequential scan may miss messages, see {@code BlockOverlapRepair} and {@code IndexSweep}. */
     public boolean awaitsRepair() {
         return blocks().totals().awaitsRepair();
     }
@@ -168,14 +171,16 @@ public final class StreamReader {
         return configured == null ? 0 : configured.createdAtNanos();
     }
 
-    /** The earliest time at which the stream has something to do; 0 where it hasn't, 1 where it has to look at once. */
+    /**
+     * The earliest time at which timed work is due; 0 if there is none, 1 if the stream must be checked immediately.
+     */
     public long nextDueAtNanos() {
         return StagedBatches.isAny(reads, stream)
                 ? 1
                 : DueTable.nextAtNanos(reads, stream, StreamTables.prefix(stream));
     }
 
-    /** When the oldest message was stored that the stream's age may remove; 0 where there is none. */
+    /** The timestamp of the oldest message that is subject to {@code max_age}; 0 if there is none. */
     public long firstAgingTimeNanos() {
         Totals totals = totals();
         Bytes aged = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.AGED_ROW));
@@ -217,37 +222,37 @@ public final class StreamReader {
         return totals.state(firstTimeNanos);
     }
 
-    /** The last sequence that was used when this was first asked, whether its message is there or not. */
+    /** The last assigned sequence, even if that message was removed. Cached on first use. */
     public long lastSequence() {
         return blocks().totals().lastSequence;
     }
 
-    /** No message was before it when this was first asked. */
+    /** The stream's first sequence. Cached on first use. */
     public long firstSequence() {
         return blocks().totals().firstSequence;
     }
 
-    /** How many of the used sequences have no message. It never falls, and grows with each removal. */
+    /** The number of assigned sequences that have no message. Never decreases, and grows with each removal. */
     public long gone() {
         Totals totals = blocks().totals();
         return totals.lastSequence - totals.messages;
     }
 
-    /** When the last message was stored, whether it is there or not. */
+    /** The timestamp of the last stored message, even if that message was removed. */
     public long lastTimeNanos() {
         return totals().lastTimeNanos;
     }
 
-    /** The last matching message; null where there is none. */
+    /** The last matching message; null if there is none. */
     public @Nullable StoredMessage last(SubjectFilter filter) {
         if (isEverything(filter) || filter.hasWildcard() || hidesSome()) {
             long sequence = lastSequence(filter, Long.MAX_VALUE - 1);
             return sequence == 0 ? null : find(sequence);
         }
-        SubjectSummary.Place last = null;
+        SubjectSummary.Location last = null;
         try (SubjectMatches matches = subjects(filter)) {
             while (matches.next()) {
-                SubjectSummary.Place own = matches.last();
+                SubjectSummary.Location own = matches.last();
                 if (last == null || own.sequence() > last.sequence()) {
                     last = own;
                 }
@@ -256,26 +261,26 @@ public final class StreamReader {
         return last == null ? null : blocks().at(reads, last);
     }
 
-    /** Whether this reader leaves out messages that are stored: then it may walk over many. */
+    /** Whether this reader hides stored messages, in which case a read may have to skip many. */
     public boolean hidesSome() {
         return hidesPendingDeletes && !pendingDeletes().isEmpty();
     }
 
-    /** The present subject's newest message that isn't hidden, from one of its sequences backward; 0 where there is none. */
+    /** The current subject's newest visible sequence at or before {@code sequence}; 0 if there is none. */
     private long visible(SubjectMatches matches, long sequence) {
         return sequence > 0 && hidesSome() ? pendingDeletes().newestSpared(matches, sequence) : sequence;
     }
 
-    /** Null where the message isn't there (any more). */
+    /** Returns null if the message does not exist. */
     public @Nullable StoredMessage find(long sequence) {
         StoredMessage found = blocks().find(reads, sequence);
         return found != null && hidesPendingDeletes && pendingDeletes().includes(found) ? null : found;
     }
 
     /**
-     * The block of a message; null where the message isn't there (any more).
+     * The block that holds a message; null if the message does not exist.
      *
-     * @param mayBeginThere it is likely the block's first message, by which that is found without a search
+     * @param mayBeginThere true if the message is probably the block's first, which allows a lookup without a seek
      */
     public @Nullable StoredBlock blockOf(long sequence, boolean mayBeginThere) {
         BlockInfo beginning = mayBeginThere ? blocks().info(reads, sequence) : null;
@@ -291,20 +296,20 @@ public final class StreamReader {
     }
 
     /**
-     * Gives the positions of matching messages between two sequences to {@code runs}, ascending: about {@code limit} runs of
-     * neighbours. Returns up to where there are no others.
+     * Passes the matching sequences between two sequences to {@code runs}, ascending, as about {@code limit}
+     * consecutive runs. Returns the sequence up to which the result is complete.
      */
     public long positions(SubjectFilter filter, long from, long to, int limit, Runs runs) {
         return new PositionScan(reads, stream, blocks(), runs)
                 .find(isEverything(filter) ? SubjectFilter.ALL : filter, from, to, limit);
     }
 
-    /** Gets messages with consecutive sequences, ascending. */
+    /** Receives runs of consecutive sequences in ascending order. */
     public interface Runs {
         void add(long first, long last);
     }
 
-    /** True where whatever the stream holds passes: then its subjects needn't be looked at. */
+    /** Whether the filter matches every stored message, so that subjects need not be checked. */
     private boolean isEverything(SubjectFilter filter) {
         if (filter.isAll()) {
             return true;
@@ -316,7 +321,10 @@ public final class StreamReader {
         return config != null && totals().isEverything(filter, config);
     }
 
-    /** The matching messages from a sequence on, ascending. Reads blocks once; cheap for neighbours. Close it. */
+    /**
+     * A cursor over the matching messages from a sequence on, ascending. Reads each block once, so adjacent messages
+     * are cheap. Must be closed.
+     */
     public MessageCursor scan(SubjectFilter filter, long fromSequence) {
         return hidesPendingDeletes
                 ? pendingDeletes().leftOutOf(stored(filter, fromSequence))
@@ -346,7 +354,7 @@ public final class StreamReader {
         return new SubjectsCursor(reads, stream, totals, blocks(), subjects, fromSequence);
     }
 
-    /** The last matching sequence at or before {@code upToSequence}; 0 where there is none. */
+    /** The last matching sequence at or before {@code upToSequence}; 0 if there is none. */
     public long lastSequence(SubjectFilter filter, long upToSequence) {
         long last = lastStored(filter, upToSequence);
         boolean isHidden = last > 0 && hidesSome() && find(last) == null;
@@ -437,7 +445,7 @@ public final class StreamReader {
         return nearFirst ? totals.messages - count : count;
     }
 
-    /** Whether finding the subjects that pass means looking at more than so many. */
+    /** Whether finding the matching subjects requires scanning more than {@code subjects} of them. */
     public boolean walksMoreThan(SubjectFilter filter, int subjects) {
         return SubjectIndex.walksMoreThan(reads, stream, totals(), filter, subjects);
     }
@@ -446,7 +454,10 @@ public final class StreamReader {
         return new NearbyScan(reads, stream, blocks(), filter);
     }
 
-    /** The last sequence of each matching subject at or before {@code upToSequence}, ascending; at most {@code limit} + 1. */
+    /**
+     * The last sequence of each matching subject at or before {@code upToSequence}, ascending; at most {@code limit} +
+     * 1.
+     */
     public List<Long> lastOfEach(SubjectFilter filter, long upToSequence, int limit) {
         Totals totals = totals();
         List<Long> sequences = new ArrayList<>();
@@ -472,7 +483,7 @@ public final class StreamReader {
                 : SubjectIndex.last(reads, stream, totals, matches.subject(), summary, upToSequence);
     }
 
-    /** The first sequence stored at or after a time (nanoseconds since the epoch); 0 where there is none. */
+    /** The first sequence stored at or after a time (nanoseconds since the epoch); 0 if there is none. */
     public long firstSequenceSince(long timeNanos) {
         Totals totals = totals();
         if (totals.messages == 0 || totals.lastTimeNanos < timeNanos) {
@@ -494,7 +505,9 @@ public final class StreamReader {
         return blocks.nextLive(reads, Math.max(firstSince(blocks, low, timeNanos), totals.firstSequence));
     }
 
-    /** The first sequence from {@code from} on, perhaps a removed one, that isn't older. */
+    /**
+     * The first sequence at or after {@code from}, possibly a removed one, that is not older than {@code timeNanos}.
+     */
     private long firstSince(BlockLog blocks, long from, long timeNanos) {
         try (BlockLog.Blocks walk = blocks.from(reads, from)) {
             while (walk.next()) {
@@ -520,10 +533,10 @@ public final class StreamReader {
         return info.lastSequence() + 1;
     }
 
-    /** Message counts of some subjects, and how many subjects there are on all pages. */
+    /** One page of per-subject message counts, and the total number of subjects on all pages. */
     public record SubjectPage(SortedMap<String, Long> counts, int total) {}
 
-    /** Up to {@code limit} of the matching subjects, behind the first {@code offset}. */
+    /** Up to {@code limit} matching subjects, skipping the first {@code offset}. */
     public SubjectPage subjectCounts(SubjectFilter filter, long offset, int limit) {
         SortedMap<String, Long> counts = new TreeMap<>();
         int total = 0;
@@ -537,7 +550,7 @@ public final class StreamReader {
         return new SubjectPage(counts, total);
     }
 
-    /** The sequences between first and last that aren't there, ascending. */
+    /** The deleted sequences between the stream's first and last, ascending. */
     public List<Long> deleted() {
         Totals totals = totals();
         List<Long> deleted = new ArrayList<>();
@@ -574,7 +587,7 @@ public final class StreamReader {
                 if (oldest.size() == limit && from > oldest.element()) {
                     continue;
                 }
-                for (SubjectSummary.Place place :
+                for (SubjectSummary.Location place :
                         SubjectIndex.oldest(reads, stream, totals, matches.subject(), matches.summary(), limit)) {
                     oldest.add(place.sequence());
                     if (oldest.size() > limit && oldest.remove() == place.sequence()) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Merges some subjects' index rows and reads only the blocks that hold them. */
+/** A cursor that merges the index rows of several subjects and reads only the blocks that contain those subjects. */
 final class SubjectsCursor implements MessageCursor {
     private final Reads reads;
     private final BlockLog log;

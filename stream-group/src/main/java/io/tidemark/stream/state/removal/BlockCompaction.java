@@ -12,12 +12,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Writes blocks anew that are mostly dead, and merges small neighbours, so that a stream takes about as much room as its
- * messages. Walks through all blocks once much of them is dead, and through the latest ones once many of them are small; a
- * part with each {@link #proceed}. What is alive keeps its sequence and its time.
+ * Rewrites mostly deleted blocks and merges small adjacent blocks, so that a stream's disk usage stays close to the
+ * size of its messages. A pass covers all blocks when much of the data is dead, or the newest blocks when many are
+ * small. Each {@link #proceed} does one step. Live messages keep their sequences and timestamps.
  */
 public final class BlockCompaction {
-    /** So much may be dead, however little lives. */
+    /** Dead bytes tolerated regardless of the live size, per message that one command may remove. */
     private static final long MIN_DEAD_BYTES_PER_STEP = 1600;
 
     private static final int MAX_BLOCK_BYTES = 256 << 10;
@@ -34,7 +34,7 @@ public final class BlockCompaction {
         totals = content.totals;
     }
 
-    /** Whether there is something to do. */
+    /** Whether a pass is in progress or due. */
     public static boolean isNeeded(StreamContent content) {
         return content.totals.compactFrom > 0 || isMuchDead(content) || areManySmall(content);
     }
@@ -49,12 +49,12 @@ public final class BlockCompaction {
         return content.totals.smallBlocks * 10 > content.maxRemoved;
     }
 
-    /** Does the next part, of about {@code limit} messages. Returns whether anything was done. */
+    /** Runs the next step, of about {@code limit} messages. Returns whether any work was done. */
     public boolean proceed(long limit) {
         if (!isNeeded(content)) {
             return false;
         }
-        if (content.follows(ApplyVersion.FORMAT_6)) {
+        if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             totals.checkedTo = Totals.ALL_CHECKED;
         }
         if (totals.compactFrom == 0) {
@@ -74,7 +74,7 @@ public final class BlockCompaction {
         return true;
     }
 
-    /** Returns the sequence to go on with; 0 at the end. */
+    /** Returns the sequence to resume at; 0 if the pass is complete. */
     private long walk(long limit) {
         Group group = new Group();
         long looked = 0;
@@ -98,27 +98,27 @@ public final class BlockCompaction {
                     group.add(info);
                     moved += info.live();
                     bytes += info.liveBytes() + info.deadBytes();
-                } else if (content.follows(ApplyVersion.FORMAT_6)) {
+                } else if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
                     groups.add(group);
                     group = new Group();
                 }
             }
         }
         groups.add(group);
-        BlockRewriter rewriting = new BlockRewriter(content, position, batch);
+        BlockRewriter rewriter = new BlockRewriter(content, position, batch);
         groups.stream()
                 .filter(Group::isWorthIt)
-                .forEach(each -> rewriting.rewrite(each.blocks, Collections.emptyNavigableSet()));
+                .forEach(each -> rewriter.rewrite(each.blocks, Collections.emptyNavigableSet()));
         return next;
     }
 
-    /** Most of its messages are gone, or most of its bytes: worth writing anew. */
+    /** Whether most of the block's messages or bytes are deleted, which makes a rewrite worthwhile. */
     private boolean isMostlyDead(BlockInfo info) {
         return info.live() < info.count() / 4.0
-                || content.follows(ApplyVersion.FORMAT_6) && info.deadBytes() > 3 * info.liveBytes();
+                || content.appliesAtLeast(ApplyVersion.FORMAT_6) && info.deadBytes() > 3 * info.liveBytes();
     }
 
-    /** Neighbours that become one block, or a few. */
+    /** Adjacent blocks that are merged into one block or a few. */
     private final class Group {
         private final List<BlockInfo> blocks = new ArrayList<>();
         private long bytes;

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Repairs a stream whose blocks {@link Totals#mayOverlap may overlap}: what a block held behind one that it enclosed wasn't
- * found. One walk through all blocks splits the outer ones, a part with each {@link #proceed}.
+ * Repairs a stream whose blocks {@link Totals#mayOverlap may overlap}. If one block encloses another, lookups miss the
+ * outer block's messages after the inner block. One pass over all blocks splits the outer ones; each {@link #proceed}
+ * does one step.
  */
 public final class BlockOverlapRepair {
     private final StreamContent content;
     private final Totals totals;
-    private final BlockRewriter rewriting;
+    private final BlockRewriter rewriter;
     private final WriteBatch batch;
     private long work;
     private long bytes;
@@ -25,16 +26,16 @@ public final class BlockOverlapRepair {
         this.content = content;
         this.batch = batch;
         totals = content.totals;
-        rewriting = new BlockRewriter(content, position, batch);
+        rewriter = new BlockRewriter(content, position, batch);
     }
 
-    /** Looks at about {@code limit} blocks, or moves as many messages. */
+    /** Checks about {@code limit} blocks, or moves that many messages. */
     public void proceed(long limit) {
         while (totals.mayOverlap() && work < limit && bytes < Removal.MAX_READ) {
             checkNext();
         }
         if (!totals.mayOverlap() && totals.messages > 0) {
-            // Removing the oldest may have passed over what wasn't found.
+            // Removal of the oldest messages may have skipped messages that the overlap hid.
             totals.firstSequence = content.blocks.nextLive(batch, 1);
         }
         totals.write(batch, content.stream);
@@ -56,7 +57,7 @@ public final class BlockOverlapRepair {
         work++;
         totals.checkedTo = outer.firstSequence() + 1;
         if (!enclosed.isEmpty()) {
-            rewriting.rewrite(List.of(outer), enclosed);
+            rewriter.rewrite(List.of(outer), enclosed);
             work += outer.live();
             bytes += outer.liveBytes();
         }

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 
-/** Moves what is alive of some blocks into new ones. Each message keeps its sequence and its time. One command's. */
+/**
+ * Moves the live messages of some blocks into new blocks, keeping sequences and timestamps. One instance per command.
+ */
 final class BlockRewriter {
-    /** So many sequences without a message are bridged within a block: each costs an empty record. */
+    /** The largest sequence gap allowed within a block. Each missing sequence costs an empty record. */
     static final int MAX_GAP = 16;
 
     private final StreamContent content;
@@ -29,12 +31,12 @@ final class BlockRewriter {
         this.batch = batch;
     }
 
-    /** A live message on its way into another block. */
+    /** A live message that is being moved to another block. */
     private record Moved(long sequence, long timeNanos, boolean isAgeless, long bytes, Bytes subject, Bytes record) {}
 
     /**
      * @param blocks ascending
-     * @param between where other blocks start among them: no new one reaches across those
+     * @param between the first sequences of other blocks in the same range; no new block spans one of them
      */
     void rewrite(List<BlockInfo> blocks, NavigableSet<Long> between) {
         List<Moved> run = new ArrayList<>();
@@ -54,7 +56,7 @@ final class BlockRewriter {
         runs.forEach(this::write);
     }
 
-    /** Takes a block away; returns what is alive of it. */
+    /** Deletes a block and returns its live messages. */
     private List<Moved> takeOut(BlockInfo info) {
         List<Moved> alive = new ArrayList<>();
         Map<Bytes, Bytes> subjects = new TreeMap<>();

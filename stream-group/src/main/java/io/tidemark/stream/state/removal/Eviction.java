@@ -13,10 +13,10 @@ import io.tidemark.stream.model.subject.Subject;
 import io.tidemark.stream.state.content.StreamContent;
 import io.tidemark.stream.state.table.Limits;
 import io.tidemark.stream.state.table.SubjectSummary;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.util.List;
 
-/** Removes what new messages have no room beside: by roll-ups, by the limit per subject and by the stream's limits. */
+/** Removes the messages that new messages displace through rollups, the per-subject limit and the stream's limits. */
 public final class Eviction {
     private final StreamContent content;
     private final Position position;
@@ -30,7 +30,7 @@ public final class Eviction {
         this.effects = effects;
     }
 
-    /** Removes what is older than the sequence, of the subject or of all. */
+    /** Removes the messages before {@code sequence}, on the subject or in the whole stream. */
     public void rollUp(String rollup, Bytes subject, long sequence) {
         boolean isAll = Text.equalsIgnoreCase(rollup, "all");
         String text = subject.utf8();
@@ -45,7 +45,7 @@ public final class Eviction {
         removal.commit(Cause.ROLLUP);
     }
 
-    /** Cuts the subjects to the limit per subject, by up to {@code most} messages each. */
+    /** Trims the subjects to the per-subject limit, removing up to {@code most} messages from each. */
     public void limitSubjects(List<Bytes> subjects, long most) {
         long max = content.config.limits().maxMessagesPerSubject();
         Removal removal = new Removal(content, position, batch, effects);
@@ -58,8 +58,8 @@ public final class Eviction {
         removal.commit(Cause.LIMITS);
     }
 
-    /** Removes messages that their subjects' summaries name no longer. */
-    public void removeReplaced(List<Place> replaced) {
+    /** Removes replaced messages, which the subject summaries no longer list. */
+    public void removeReplaced(List<Location> replaced) {
         if (!replaced.isEmpty()) {
             Removal removal = new Removal(content, position, batch, effects);
             replaced.forEach(removal::markUnindexed);
@@ -69,17 +69,17 @@ public final class Eviction {
 
     private static void markOldest(Removal removal, Bytes subject, SubjectSummary summary, long count) {
         removal.fromOldest();
-        Place first = summary.first;
+        Location first = summary.first;
         if (count == 1 && first != null) {
             removal.mark(first, subject);
         } else if (count > 0) {
-            for (Place place : removal.oldest(subject, summary, count)) {
+            for (Location place : removal.oldest(subject, summary, count)) {
                 removal.mark(place, subject);
             }
         }
     }
 
-    /** Discards the oldest beyond the stream's limits, up to {@code limit} messages. */
+    /** Discards up to {@code limit} of the oldest messages while the stream exceeds its limits. */
     public static void evict(
             StreamContent content, Position position, WriteBatch batch, List<StreamEffect> effects, long limit) {
         StreamLimits limits = content.config.limits();
@@ -93,7 +93,7 @@ public final class Eviction {
             removal.markOldest(excessMessages, excessBytes, limit);
             removal.commit(Cause.LIMITS);
             if (Limits.excessMessages(limits, content.totals) > 0 || Limits.excessBytes(limits, content.totals) > 0) {
-                effects.add(new StreamEffect.FreeNeeded(content.stream));
+                effects.add(new StreamEffect.MaintenanceNeeded(content.stream));
             }
         }
     }

@@ -21,17 +21,17 @@ import io.tidemark.stream.state.table.PurgeRequests;
 import io.tidemark.stream.state.table.RemovalRows;
 import io.tidemark.stream.state.table.StreamTables;
 import io.tidemark.stream.state.table.SubjectMatches;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import io.tidemark.stream.state.table.Totals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removals that are too large for one command. Each has a row in {@link RemovalRows} with its position, and {@link #proceed} does
- * the next part.
+ * Runs removals that are too large for one command. Each removal stores its progress in a {@link RemovalRows} row, and
+ * {@link #proceed} does the next step.
  */
 public final class IncrementalRemoval {
-    /** How many subjects are looked at in one step, where little is removed. */
+    /** The most subjects that one step examines, which bounds a step that removes little. */
     private static final int MAX_SUBJECTS = 20_000;
 
     private final StreamContent content;
@@ -46,7 +46,7 @@ public final class IncrementalRemoval {
         this.effects = effects;
     }
 
-    /** Does the next part of one of them. */
+    /** Runs the next step of one unfinished removal. */
     public void proceed(long limit) {
         if (content.totals.holdsPendingDeletes) {
             new PurgeRequests(content.stream, position, batch, effects)
@@ -67,15 +67,15 @@ public final class IncrementalRemoval {
         }
     }
 
-    /** Lets the totals say whether readers have to look for {@code PendingDeletes} messages. */
+    /** Updates the flag in the totals that tells readers to check for {@code PendingDeletes}. */
     public void showPendingDeletes() {
         Totals totals = content.totals;
-        boolean knowsPendingDeletes = content.follows(ApplyVersion.FORMAT_6);
+        boolean knowsPendingDeletes = content.appliesAtLeast(ApplyVersion.FORMAT_6);
         boolean holdsPendingDeletes = knowsPendingDeletes
                 && (RemovalRows.limitsSubjects(batch, content.stream)
                         || !RemovalRows.purges(batch, content.stream).isEmpty());
         if (totals.holdsPendingDeletes && !holdsPendingDeletes) {
-            effects.add(new StreamEffect.FreeNeeded(content.stream)); // the stream's limits have waited
+            effects.add(new StreamEffect.MaintenanceNeeded(content.stream)); // enforcement of the limits was deferred
         }
         if (holdsPendingDeletes != totals.holdsPendingDeletes || knowsPendingDeletes != totals.knowsPendingDeletes) {
             totals.holdsPendingDeletes = holdsPendingDeletes;
@@ -86,12 +86,12 @@ public final class IncrementalRemoval {
 
     private void left() {
         content.isRemoving = true;
-        effects.add(new StreamEffect.FreeNeeded(content.stream));
+        effects.add(new StreamEffect.MaintenanceNeeded(content.stream));
     }
 
     // ---- purges
 
-    /** Purges, and notes what is left unless the one who asks goes on with it. */
+    /** Runs a purge. Stores the remainder for later steps, unless the requester submits the next step itself. */
     public Purged purge(Purge purge, Cause cause, long limit) {
         Purged purged = new PurgeExecution(content, position, batch, effects, cause, limit).carryOut(purge);
         Purge rest = purged.rest();
@@ -147,14 +147,14 @@ public final class IncrementalRemoval {
                 .concat(new BytesWriter(8).i64(number).toBytes());
     }
 
-    // ---- the limit per subject
+    // ---- the per-subject limit
 
-    /** The limit is lower than before: cuts each subject to it. */
+    /** Starts trimming every subject after the per-subject limit was lowered. */
     public void limitSubjects() {
         batch.put(StreamTables.STATE, key(StreamTables.SUBJECT_LIMIT_ROW), Bytes.EMPTY);
         limitSubjects(content.maxRemoved);
-        if (content.follows(ApplyVersion.FORMAT_6)) {
-            // This may have finished an earlier change of the limit: a replica that starts now finds no row.
+        if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
+            // This step may have finished an earlier limit change. Match a restarted replica, which finds no row.
             content.isRemoving = RemovalRows.isLeft(batch, content.stream);
         }
         showPendingDeletes();
@@ -179,7 +179,7 @@ public final class IncrementalRemoval {
         return true;
     }
 
-    /** Returns the subject to go on with; null where none is left. */
+    /** Returns the subject to resume at; null if none remains. */
     private @Nullable Bytes markExcess(Removal removal, Bytes from, long max, long limit) {
         removal.fromOldest();
         int looked = 0;
@@ -191,7 +191,7 @@ public final class IncrementalRemoval {
                 }
                 long excess = matches.summary().count - max;
                 long wanted = Math.min(excess, limit - removal.count());
-                for (Place place : removal.oldest(matches.subject(), matches.summary(), wanted)) {
+                for (Location place : removal.oldest(matches.subject(), matches.summary(), wanted)) {
                     removal.mark(place, matches.subject());
                 }
                 if (excess > wanted) {
@@ -204,12 +204,12 @@ public final class IncrementalRemoval {
 
     // ---- interest
 
-    /** Removes what no consumer of an interest stream needs (any more). */
+    /** Removes the messages that no consumer of an interest stream needs. */
     public void dropUnneeded() {
         dropUnneededFrom(content.totals.firstSequence);
     }
 
-    /** As {@link #dropUnneeded()}, where nothing has changed for what is older. */
+    /** Like {@link #dropUnneeded()}, when messages before {@code sequence} are unaffected. */
     public void dropUnneededFrom(long sequence) {
         Totals totals = content.totals;
         if (content.config.retention() != Retention.INTEREST || totals.messages == 0) {
@@ -236,7 +236,9 @@ public final class IncrementalRemoval {
         }
     }
 
-    /** As {@link #dropUnneeded()}, of messages between two sequences: more were settled than one command looks at. */
+    /**
+     * Like {@link #dropUnneeded()}, for a sequence range in which more messages were settled than one command checks.
+     */
     public void dropUnneeded(long from, long end) {
         Bytes key = key(StreamTables.INTEREST_ROW);
         Bytes running = batch.get(StreamTables.STATE, key);
@@ -257,7 +259,7 @@ public final class IncrementalRemoval {
         }
     }
 
-    /** Looks at some messages. A round that was asked for meanwhile begins when this one has ended. */
+    /** Runs one step of a pass. A pass requested in the meantime starts when this one is complete. */
     private void look(long from, long end, boolean isAskedAgain, long limit) {
         Removal removal = new Removal(content, position, batch, effects);
         long next = content.config.retention() == Retention.INTEREST ? markUnneeded(removal, from, end, limit) : 0;
@@ -277,7 +279,7 @@ public final class IncrementalRemoval {
         }
     }
 
-    /** Returns the sequence to go on with; 0 at the end. */
+    /** Returns the sequence to resume at; 0 if the pass is complete. */
     private long markUnneeded(Removal removal, long from, long end, long limit) {
 
         long looked = 0;

@@ -16,11 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes out of the subjects' index what a {@link PrefixTruncation} has left there, a part with each {@link #proceed}. The summaries come
- * first, because correcting them takes the rows. Another cut begins it anew. Behind {@link BlockOverlapRepair} it repairs the summaries instead.
+ * Removes the stale subject index entries that a {@link PrefixTruncation} left, one step per {@link #proceed}.
+ * Summaries are corrected first, because the correction needs the index rows. Another truncation restarts the sweep.
+ * After a {@link BlockOverlapRepair}, the sweep repairs the summaries' lower bounds instead.
  *
  * <pre>
- * SWEEP_ROW   0 for the summaries, 1 for the rows, 2 for the repair (1) | the key to go on with
+ * SWEEP_ROW   phase (1): 0 summaries, 1 rows, 2 repair | the key to resume at
  * </pre>
  */
 public final class IndexSweep {
@@ -62,10 +63,10 @@ public final class IndexSweep {
                 StreamTables.STATE,
                 key(content.stream),
                 new BytesWriter(1 + from.size()).u8(part).bytes(from).toBytes());
-        effects.add(new StreamEffect.FreeNeeded(content.stream));
+        effects.add(new StreamEffect.MaintenanceNeeded(content.stream));
     }
 
-    /** Looks at about {@code limit} rows. */
+    /** Processes about {@code limit} rows. */
     public void proceed(long limit) {
         Bytes row = batch.get(StreamTables.STATE, key(content.stream));
         if (row == null) {
@@ -104,7 +105,7 @@ public final class IndexSweep {
                 work++;
                 if (summary.isStale(totals)) {
                     stale.add(rows.key().slice(prefix.size(), rows.key().size()));
-                    work += summary.isCutOff(totals) ? 1 : 1 + summary.count / 2;
+                    work += summary.isTruncated(totals) ? 1 : 1 + summary.count / 2;
                 }
             }
             next = work >= limit && rows.next() ? rows.key() : null;
@@ -133,7 +134,10 @@ public final class IndexSweep {
         }
     }
 
-    /** Collects rows up to one that stays, as do the later ones of its subject. Returns where to go on; null at the end. */
+    /**
+     * Collects stale rows up to the first live one; the subject's later rows are live too. Returns the key to resume
+     * at, or null at the end.
+     */
     private @Nullable Bytes collectStale(Bytes from, long limit, List<Bytes> stale) {
         try (Cursor rows = batch.scan(StreamTables.SUBJECT_BLOCKS, from, prefix.prefixEnd())) {
             while (rows.next()) {
@@ -142,7 +146,7 @@ public final class IndexSweep {
                     return key;
                 }
                 work += 2;
-                if (SubjectRows.blockOf(key) >= totals.cutAt) {
+                if (SubjectRows.blockOf(key) >= totals.truncatedAt) {
                     return SubjectRows.withBlock(key, totals.lastSequence + 1);
                 }
                 stale.add(key);

@@ -17,14 +17,18 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Removes a stream's oldest blocks at once and without reading them, where they hold more than one command removes one by one.
- * The subjects' index isn't touched: it is read as if it had been, until {@link IndexSweep} has done so. One command's.
+ * Deletes a stream's oldest blocks in bulk without reading them, if they hold more messages than one command removes
+ * individually. The subject index is left unchanged: readers ignore the stale entries until {@link IndexSweep} has
+ * removed them. One instance per command.
  */
 public final class PrefixTruncation {
-    /** A block costs a cut a row, less than a tenth of what a message costs a {@link Removal}. */
+    /** Truncating a block costs one row, less than a tenth of the cost of one message in a {@link Removal}. */
     private static final int BLOCKS_PER_REMOVED = 10;
 
-    /** Up to so many commands' worth may expire all the time, which a sweep of all subjects couldn't follow. */
+    /**
+     * Up to this many commands' worth of messages may expire continuously. A sweep over all subjects could not keep up
+     * with that, so such amounts are not truncated.
+     */
     private static final int USUAL_EXPIRY = 10;
 
     private final StreamContent content;
@@ -33,7 +37,7 @@ public final class PrefixTruncation {
     private final IndexSweep sweep;
     private final Removal removal;
 
-    // Of the blocks that go.
+    // Totals of the blocks to be deleted.
     private long messages;
     private long bytes;
     private long deadBytes;
@@ -47,12 +51,12 @@ public final class PrefixTruncation {
         removal = new Removal(content, position, batch, effects);
     }
 
-    /** Cuts off what lies below a sequence. Returns how many messages went. */
+    /** Truncates the stream below a sequence. Returns the number of messages removed. */
     long below(long sequence, Cause cause) {
         if (!isWorthIt(1, info -> info.lastSequence() < sequence)) {
             return 0;
         }
-        // The block that stays in part comes first: behind the cut, each of its subjects would have to be counted anew.
+        // Handle the partly kept block first: after the truncation, each of its subjects would need a recount.
         BlockInfo last = content.blocks.holding(batch, sequence);
         for (long at = sequence - 1; last != null && last.holds(at); at--) {
             removal.mark(last, at);
@@ -60,7 +64,7 @@ public final class PrefixTruncation {
         return removal.commit(cause) + cut(cause);
     }
 
-    /** Cuts off the blocks that the stream's limits have no room for. */
+    /** Truncates the oldest blocks that exceed the stream's limits. */
     public void beyondLimits() {
         StreamLimits limits = content.config.limits();
         long excessMessages = Limits.excessMessages(limits, totals);
@@ -74,7 +78,7 @@ public final class PrefixTruncation {
         }
     }
 
-    /** Cuts off the blocks that were stored at or before a time, unless their subjects are to get markers. */
+    /** Truncates the blocks stored at or before the cutoff, unless subject delete markers are enabled. */
     public void expired(long cutoffNanos) {
         if (content.config.features().deleteMarkerTtlNanos() == 0
                 && isWorthIt(
@@ -85,9 +89,11 @@ public final class PrefixTruncation {
         }
     }
 
-    /** Measures the blocks that would go. False where so many commands would remove the same one by one. */
+    /**
+     * Measures the blocks to be deleted. Returns false if that many commands could remove the messages individually.
+     */
     private boolean isWorthIt(long commands, Predicate<BlockInfo> goes) {
-        if (!content.follows(ApplyVersion.FORMAT_6)
+        if (!content.appliesAtLeast(ApplyVersion.FORMAT_6)
                 || totals.mayOverlap()
                 || isLittle(totals.messages, totals.bytes, commands)) {
             return false;
@@ -99,7 +105,7 @@ public final class PrefixTruncation {
     private long cut(Cause cause) {
         SequenceRange range = new SequenceRange(totals.firstSequence, end - 1);
         content.blocks.clearBelow(batch, end);
-        totals.cutAt = end;
+        totals.truncatedAt = end;
         totals.hasStaleSummaries = true;
         totals.messages -= messages;
         totals.bytes -= bytes;

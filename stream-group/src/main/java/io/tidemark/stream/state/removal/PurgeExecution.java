@@ -15,17 +15,17 @@ import io.tidemark.stream.state.read.StreamReader;
 import io.tidemark.stream.state.table.PurgeRequests;
 import io.tidemark.stream.state.table.SubjectMatches;
 import io.tidemark.stream.state.table.SubjectSummary;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import io.tidemark.stream.state.table.Totals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a purge or a roll-up. It is done at once where little goes, or the oldest of all subjects. Otherwise a part goes, and
- * what is left is said: by that purge it goes on.
+ * Executes a purge or a rollup. The purge completes in one step if it removes few messages or an unfiltered prefix of
+ * the stream. Otherwise one part is removed, and the result contains the purge request that continues the work.
  */
 final class PurgeExecution {
-    /** Passing over so many subjects costs about as much as removing a message. */
+    /** Skipping this many subjects costs about as much as removing one message. */
     private static final int VISITS_PER_REMOVED = 5;
 
     private final StreamContent content;
@@ -35,7 +35,7 @@ final class PurgeExecution {
     private final Cause cause;
     private final long limit;
 
-    /** @param limit how many messages go at once; more where no more than that stay */
+    /** @param limit the number of messages removed per step; more are removed if at most this many would remain */
     PurgeExecution(
             StreamContent content,
             Position position,
@@ -86,9 +86,12 @@ final class PurgeExecution {
         return new Purge(purge.filter(), end, keep, purge.inSteps(), fromSubject);
     }
 
-    /** So many went of what lies below {@code end}; {@code next} is the subject to go on with, null where nothing is left. */
+    /**
+     * Records a step that removed {@code count} messages below {@code end}. {@code next} is the subject to resume at,
+     * or null if the purge is complete.
+     */
     private Purged step(Purge purge, long end, long count, @Nullable String next) {
-        if (purge.inSteps() && content.follows(ApplyVersion.FORMAT_6)) {
+        if (purge.inSteps() && content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             new PurgeRequests(content.stream, position, batch, effects).stepped(purge.filter(), end, next == null);
         }
         return new Purged(count, next == null ? null : rest(purge, end, 0, next));
@@ -109,10 +112,10 @@ final class PurgeExecution {
         return step(purge, end, cut + removal.commit(cause), isWhole ? null : "");
     }
 
-    /** The oldest of some subjects, all of them together counted. */
+    /** A purge with {@code keep}: removes the oldest matching messages, counted across all matching subjects. */
     private Purged butNewest(Purge purge, SubjectFilter filter, long end) {
-        if (!content.follows(ApplyVersion.FORMAT_6) || content.totals.mayOverlap()) {
-            // Counting can't tell doomed messages from others: where there are any, the purge waits for the blocks'
+        if (!content.appliesAtLeast(ApplyVersion.FORMAT_6) || content.totals.mayOverlap()) {
+            // Counting cannot distinguish messages pending deletion. If there are any, the purge waits for the block
             // repair.
             return content.pendingDeletes(batch).isEmpty()
                     ? butNewestByCounting(purge, filter, end)
@@ -131,7 +134,7 @@ final class PurgeExecution {
                 : subjects(purge, filter, kept.end());
     }
 
-    /** For older entries, and for blocks that aren't in order yet: counts all that passes, in each step. */
+    /** For older entries and for blocks that may still overlap: counts all matching messages in every step. */
     private Purged butNewestByCounting(Purge purge, SubjectFilter filter, long end) {
         StreamReader reader = new StreamReader(batch, content.stream);
         long count = reader.count(filter, 1) - reader.count(filter, end);
@@ -151,14 +154,14 @@ final class PurgeExecution {
         return new Purged(removal.commit(cause), isWhole ? null : rest(purge, end, purge.keep(), ""));
     }
 
-    /** One subject after the other. */
+    /** Purges subject by subject. */
     private Purged subjects(Purge purge, SubjectFilter filter, long end) {
         Removal removal = removal();
         removal.fromOldest();
         String next = null;
         try (SubjectMatches matches =
                 new SubjectMatches(batch, content.stream, content.totals, filter, Bytes.utf8(purge.fromSubject()))) {
-            if (content.follows(ApplyVersion.FORMAT_6)) {
+            if (content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
                 matches.endAfter(VISITS_PER_REMOVED * limit);
             }
             while (next == null && matches.next()) {
@@ -173,14 +176,14 @@ final class PurgeExecution {
         return step(purge, end, removal.commit(cause), next);
     }
 
-    /** Returns false where some are left. */
+    /** Returns false if some of the subject's messages remain to be purged. */
     private boolean mark(Removal removal, SubjectMatches matches, long end) {
         SubjectSummary summary = matches.bounds();
         if (summary.firstBound >= end) {
             return true;
         }
         long wanted = Math.min(summary.count, limit - removal.count() + 1);
-        for (Place place : removal.oldest(matches.subject(), summary, wanted)) {
+        for (Location place : removal.oldest(matches.subject(), summary, wanted)) {
             if (place.sequence() >= end) {
                 return true;
             }

@@ -17,12 +17,12 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the oldest message that a purge with {@code keep} spares, from the newest backward, as far as one command may.
- * The subjects' index tells where it can within that bound; otherwise the messages do. {@link PendingDeletes} ones don't count.
- * One command's.
+ * Searches backward from the newest message for the oldest one that a purge with {@code keep} retains, within one
+ * command's budget. Uses the subject index if that fits the budget, and otherwise scans messages. {@link
+ * PendingDeletes} are not counted. One instance per command.
  */
 final class PurgeKeepScan {
-    /** Looking at so many messages of a block costs about as much as reading a row. */
+    /** Examining this many messages of a block costs about as much as reading one row. */
     private static final int MESSAGES_PER_ROW = 10;
 
     private final StreamContent content;
@@ -33,7 +33,7 @@ final class PurgeKeepScan {
     private final PriorityQueue<Long> highest = new PriorityQueue<>();
     private long offered;
 
-    /** All from {@code end} on is spared, and {@code keep} more below it. */
+    /** All messages from {@code end} on are kept, plus {@code keep} more below {@code end}. */
     record Bound(long end, long keep) {
         static final Bound ALL_SPARED = new Bound(0, 0);
     }
@@ -46,7 +46,7 @@ final class PurgeKeepScan {
         pendingDeletes = content.pendingDeletes(reads);
     }
 
-    /** A bound that spares the same messages, and has a lower end. */
+    /** Returns an equivalent bound with a lower {@code end}. */
     Bound lower(Bound from) {
         if (Long.compareUnsigned(from.keep, content.totals.messages) >= 0) {
             return Bound.ALL_SPARED;
@@ -55,7 +55,7 @@ final class PurgeKeepScan {
         return found == null ? byMessages(from) : found;
     }
 
-    /** Null where it takes too many rows. */
+    /** Returns null if the search would read too many rows. */
     private @Nullable Bound byIndex(Bound from) {
         long wanted = Math.min(from.keep, maxRows / 2);
         long stored = 0;

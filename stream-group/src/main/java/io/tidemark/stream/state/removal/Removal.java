@@ -17,7 +17,7 @@ import io.tidemark.stream.state.table.Limits;
 import io.tidemark.stream.state.table.StreamTables;
 import io.tidemark.stream.state.table.SubjectIndex;
 import io.tidemark.stream.state.table.SubjectSummary;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import io.tidemark.stream.state.table.Totals;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,11 +30,11 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes messages out of a stream: first they are marked, then {@link #commit} removes them all at once. One command's, one
- * cause's.
+ * Removes messages from a stream in two phases: callers mark messages, then {@link #commit} removes them together. One
+ * instance per command and cause.
  */
 public final class Removal {
-    /** About so much is read of blocks whose messages go. */
+    /** The approximate number of block bytes that one removal may read. */
     static final long MAX_READ = 32 << 20;
 
     private final StreamContent content;
@@ -55,7 +55,7 @@ public final class Removal {
         this.effects = effects;
     }
 
-    /** What goes of one block: positions, and of some of them subject and size. */
+    /** The marked messages of one block: their offsets and, if known, their subjects and sizes. */
     private static final class Marks {
         private final BlockInfo info;
         private final BitSet all = new BitSet();
@@ -68,14 +68,14 @@ public final class Removal {
         }
     }
 
-    /** What went of one subject. */
+    /** The count and sequence range of the messages removed from one subject. */
     private static final class Taken {
         private long count;
         private long lowest = Long.MAX_VALUE;
         private long highest;
     }
 
-    /** Shows each marked message and its sequence, ascending. Reads each block once. */
+    /** Visits each marked message and its sequence in ascending order. Reads each block once. */
     public void forEachMarked(ObjLongConsumer<MessageBlock.Walk> action) {
         for (Marks marks : marked.values()) {
             long block = marks.info.firstSequence();
@@ -93,7 +93,7 @@ public final class Removal {
         return count;
     }
 
-    /** True where so many are marked, or so much is to be read for them, that the rest should wait. */
+    /** Whether the message limit or the read budget is reached, so that further messages should wait. */
     public boolean isFull(long limit) {
         return count >= limit || bytesToRead >= MAX_READ;
     }
@@ -119,8 +119,8 @@ public final class Removal {
         return true;
     }
 
-    /** Marks a message whose subject is known, and perhaps its size: then its block isn't read. */
-    boolean mark(Place place, Bytes subject) {
+    /** Marks a message whose subject is known. If the size is known too, the block need not be read. */
+    boolean mark(Location place, Bytes subject) {
         Marks marks = marked.get(place.block());
         BlockInfo info = marks == null ? content.blocks.info(batch, place.block()) : marks.info;
         if (info == null || !mark(info, place.sequence())) {
@@ -137,8 +137,8 @@ public final class Removal {
         return true;
     }
 
-    /** Marks a live message of a known size that the subjects' index has let go of. */
-    void markUnindexed(Place place) {
+    /** Marks a live message of known size that is no longer in the subject index. */
+    void markUnindexed(Location place) {
         Marks marks = marked.computeIfAbsent(
                 place.block(), block -> new Marks(Objects.requireNonNull(content.blocks.info(batch, block))));
         marks.all.set((int) (place.sequence() - place.block()));
@@ -146,17 +146,17 @@ public final class Removal {
         count++;
     }
 
-    /** Says that nothing older than what is marked stays, of any subject that is marked. */
+    /** Declares that the marked messages are the oldest of their subjects. */
     void fromOldest() {
         fromOldest = true;
     }
 
-    /** The first places of a subject. */
-    List<Place> oldest(Bytes subject, SubjectSummary summary, long limit) {
+    /** The locations of a subject's oldest messages. */
+    List<Location> oldest(Bytes subject, SubjectSummary summary, long limit) {
         return SubjectIndex.oldest(batch, content.stream, content.totals, subject, summary, limit);
     }
 
-    /** Marks from the oldest on, up to {@code limit} messages, until both are reached. */
+    /** Marks the oldest messages until both excesses are covered, up to {@code limit} messages. */
     void markOldest(long excessMessages, long excessBytes, long limit) {
         fromOldest();
         long messagesLeft = excessMessages;
@@ -183,8 +183,8 @@ public final class Removal {
     }
 
     /**
-     * Marks from the oldest on what was stored at or before a time, up to about {@code limit} messages; what has no age is
-     * spared. Returns true where more is left.
+     * Marks up to about {@code limit} of the oldest messages stored at or before the cutoff, except those exempt from
+     * {@code max_age}. Returns true if more remain.
      */
     public boolean markExpired(long cutoffNanos, long limit) {
         long first = content.totals.firstSequence;
@@ -213,7 +213,7 @@ public final class Removal {
                     markOlder(info, cutoffNanos);
                 }
                 spares |= !info.ageless().isEmpty();
-                fromOldest &= !spares || !content.follows(ApplyVersion.FORMAT_6);
+                fromOldest &= !spares || !content.appliesAtLeast(ApplyVersion.FORMAT_6);
                 if (spares && isOver) {
                     content.agedFrom = info.lastSequence() + 1;
                     BytesWriter row = new BytesWriter(8).i64(content.agedFrom);
@@ -238,7 +238,7 @@ public final class Removal {
         }
     }
 
-    /** Marks what is below a sequence, up to about {@code limit} messages. Returns false where some are left. */
+    /** Marks up to about {@code limit} messages below a sequence. Returns false if some remain. */
     boolean markBelow(long sequence, long limit) {
         fromOldest();
         try (BlockLog.Blocks blocks = content.blocks.from(batch, content.totals.firstSequence)) {
@@ -282,7 +282,7 @@ public final class Removal {
         }
     }
 
-    /** Removes everything at once; the next message gets {@code nextSequence}. Returns how many there were. */
+    /** Removes all messages at once and returns their number. The next message gets {@code nextSequence}. */
     long removeAll(Cause cause, long nextSequence) {
         Totals totals = content.totals;
         long removed = totals.messages;
@@ -305,8 +305,8 @@ public final class Removal {
     }
 
     /**
-     * Removes everything below a sequence at the cost of what stays: few messages, of which the index is written anew.
-     * Returns how many there were.
+     * Removes all messages below a sequence and rebuilds the index from the few that remain, so the cost depends only
+     * on the remaining messages. Returns the number removed.
      */
     long keepFrom(Cause cause, long sequence) {
         Totals totals = content.totals;
@@ -333,12 +333,12 @@ public final class Removal {
         return messages - totals.messages;
     }
 
-    /** Counts and indexes what a block has from a sequence on; the rest of it goes. */
+    /** Counts and indexes a block's messages from a sequence on, and deletes the earlier ones. */
     private void keep(BlockInfo info, long from) {
         Totals totals = content.totals;
         BitSet gone = new BitSet();
         gone.set(0, (int) Math.max(0, from - info.firstSequence()));
-        Map<Bytes, List<Place>> bySubject = new TreeMap<>();
+        Map<Bytes, List<Location>> bySubject = new TreeMap<>();
         long bytesBefore = totals.bytes;
         MessageBlock.Walk walk =
                 content.blocks.block(batch, info.firstSequence()).walk();
@@ -347,7 +347,7 @@ public final class Removal {
             if (sequence < from || !info.isAlive(sequence)) {
                 continue;
             }
-            Place place = new Place(sequence, info.firstSequence(), size(walk));
+            Location place = new Location(sequence, info.firstSequence(), size(walk));
             bySubject
                     .computeIfAbsent(walk.subjectBytes(), unused -> new ArrayList<>())
                     .add(place);
@@ -360,17 +360,17 @@ public final class Removal {
         content.blocks.update(batch, left);
     }
 
-    /** @param places of one block */
-    private void index(Bytes subject, List<Place> places) {
+    /** @param places all in the same block */
+    private void index(Bytes subject, List<Location> places) {
         SubjectSummary known = content.subjects.find(batch, subject);
         content.totals.subjects += known == null ? 1 : 0;
-        Place first = places.get(0);
+        Location first = places.get(0);
         BitSet offsets = new BitSet();
         places.forEach(place -> offsets.set((int) (place.sequence() - place.block())));
         content.subjects.add(batch, subject, known, first.block(), offsets, first, places.get(places.size() - 1));
     }
 
-    /** Removes what is marked. Returns how many messages that were. */
+    /** Removes the marked messages and returns their number. */
     public long commit(Cause cause) {
         if (count == 0) {
             return 0;
@@ -396,7 +396,7 @@ public final class Removal {
         if (totals.messages == 0) {
             totals.firstSequence = totals.lastSequence + 1;
         } else if (ranges.get(0).first() <= totals.firstSequence) {
-            // From behind what went: looking for its blocks would be a walk over all that are gone.
+            // Search from after the removed range: searching within it would scan all the deleted block rows.
             totals.firstSequence = content.blocks.nextLive(batch, ranges.get(0).last() + 1);
         }
         totals.write(batch, content.stream);
@@ -404,7 +404,7 @@ public final class Removal {
         return count;
     }
 
-    /** Tells the leader and the consumers what went. */
+    /** Reports the removed ranges to the leader and the consumers. */
     void report(Cause cause, List<SequenceRange> ranges) {
         MessagesRemoved removed = new MessagesRemoved(content.stream, cause, ranges);
         effects.add(removed);

@@ -8,20 +8,21 @@ import io.tidemark.stream.model.message.MessageBlock;
 import java.util.BitSet;
 
 /**
- * What is known of a block without reading it. Its messages have consecutive sequences. Don't change the bit sets.
+ * A block's metadata, stored separately so that the block need not be read. A block's messages have consecutive
+ * sequences. The bit sets must not be modified.
  *
- * <p>Version 1 of its row has one time and no ageless messages, version 2 doesn't know {@code deadBytes}. Each is written
- * where it is enough.
+ * <p>Row version 1 has a single timestamp and no {@code ageless} messages; version 2 lacks {@code deadBytes}. The
+ * lowest sufficient version is written.
  *
- * @param count how many messages it was written with
- * @param timeNanos when the oldest of its messages was stored
- * @param lastTimeNanos when the newest one was
- * @param liveBytes what the live ones count for the stream's bytes
- * @param deadBytes what those counted that are gone; 0 for those that went before this was kept
- * @param checksum the block's own
- * @param index the entry that wrote these bytes; {@code term} too
- * @param ageless positions that the stream's {@code max_age} spares
- * @param deleted positions that are gone
+ * @param count the number of messages that the block was written with
+ * @param timeNanos the timestamp of the oldest message
+ * @param lastTimeNanos the timestamp of the newest message
+ * @param liveBytes the live messages' contribution to the stream's byte count
+ * @param deadBytes the size of the deleted messages, excluding those deleted before this field existed
+ * @param checksum the block's checksum
+ * @param index with {@code term}, identifies the log entry that wrote the block's bytes
+ * @param ageless offsets of the messages exempt from {@code max_age}
+ * @param deleted offsets of the deleted messages
  */
 public record BlockInfo(
         long firstSequence,
@@ -150,7 +151,7 @@ public record BlockInfo(
                 deleted);
     }
 
-    /** Worth merging with its neighbours. */
+    /** Whether the block is small enough to merge with adjacent blocks. */
     public boolean isSmall() {
         return liveBytes < SMALL_BYTES;
     }
@@ -163,7 +164,7 @@ public record BlockInfo(
         return firstSequence + count - 1;
     }
 
-    /** Whether the block has a place for the sequence. */
+    /** Whether the sequence is within the block's range. */
     public boolean holds(long sequence) {
         return sequence >= firstSequence && sequence <= lastSequence();
     }
@@ -172,13 +173,13 @@ public record BlockInfo(
         return holds(sequence) && !deleted.get((int) (sequence - firstSequence));
     }
 
-    /** The first live sequence at or after this one; 0 where the block has none. */
+    /** The first live sequence at or after this one; 0 if the block has none. */
     public long nextLive(long sequence) {
         int offset = deleted.nextClearBit((int) Math.max(0, sequence - firstSequence));
         return offset < count ? firstSequence + offset : 0;
     }
 
-    /** The live sequence that has so many live ones before it in the block. */
+    /** The live sequence that has {@code count} live ones before it in the block. */
     long liveAfter(long count) {
         long sequence = nextLive(firstSequence);
         for (long i = 0; i < count; i++) {
@@ -187,7 +188,7 @@ public record BlockInfo(
         return sequence;
     }
 
-    /** The last live sequence at or before this one; 0 where the block has none. */
+    /** The last live sequence at or before this one; 0 if the block has none. */
     public long previousLive(long sequence) {
         int offset = deleted.previousClearBit((int) Math.min(count - 1L, sequence - firstSequence));
         return offset < 0 ? 0 : firstSequence + offset;

@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream's messages: blocks with consecutive sequences inside, gaps only between them. The few newest used ones are
- * kept in memory. One thread.
+ * Stores one stream's messages as blocks. Sequences are consecutive within a block, with gaps only between blocks. A
+ * few recently used blocks are cached. Not thread-safe.
  */
 public final class BlockLog {
     private static final int KEPT_BLOCKS = 8;
-    /** The most memory that the arrays of the kept blocks take. */
+    /** The memory limit for the arrays of the cached blocks. */
     private static final long MAX_KEPT_BYTES = 512 << 10;
 
     private static final int KEPT_INFOS = 512;
@@ -41,11 +41,11 @@ public final class BlockLog {
         }
     };
 
-    /** What the tables hold of some blocks; null where they may change by others' hands. */
+    /** A cache of block metadata; null in a read-only instance, because the writer may change the rows. */
     private final @Nullable TreeMap<Long, BlockInfo> infos;
 
     private final ReadBlocks read;
-    /** Whether blocks are written as {@link CompressedBlocks} now. */
+    /** Whether new blocks are written as {@link CompressedBlocks}. */
     private final BooleanSupplier packs;
 
     private BlockLog(
@@ -61,7 +61,7 @@ public final class BlockLog {
         this.packs = packs;
     }
 
-    /** The log for the stream's state machine, through which every change goes. */
+    /** The instance for the stream's state machine, through which all changes go. */
     public static BlockLog owning(int stream, Totals totals, BooleanSupplier packs) {
         return new BlockLog(stream, totals, new TreeMap<>(), ReadBlocks.NONE, packs);
     }
@@ -91,7 +91,7 @@ public final class BlockLog {
         }
     }
 
-    /** The totals must be written after it. */
+    /** The caller must write the totals afterwards. */
     public void append(WriteBatch batch, BlockInfo info, MessageBlock block) {
         Bytes key = key(info.firstSequence());
         batch.put(BLOCKS, key, packs.getAsBoolean() ? CompressedBlocks.pack(block.bytes()) : block.bytes());
@@ -102,7 +102,7 @@ public final class BlockLog {
         remember(info);
     }
 
-    /** Writes what changed; a block without live messages goes. */
+    /** Writes the updated metadata, or deletes the block if no live message remains. */
     public void update(WriteBatch batch, BlockInfo info) {
         Bytes key = key(info.firstSequence());
         if (info.live() > 0) {
@@ -123,7 +123,7 @@ public final class BlockLog {
         kept.remove(info.firstSequence());
     }
 
-    /** Overwrites a deleted message's headers and payload with zeros; nothing happens where its block went. */
+    /** Overwrites a deleted message's headers and payload with zeros. Does nothing if the block was deleted. */
     public void erase(WriteBatch batch, long firstSequence, long sequence, Position position) {
         BlockInfo info = info(batch, firstSequence);
         if (info == null) {
@@ -150,7 +150,7 @@ public final class BlockLog {
         return Bytes.wrap(new byte[size]);
     }
 
-    /** The sequence of the newest message but {@code count} - 1; the first one's where there are no more. */
+    /** The sequence of the {@code count}-th newest message; the first sequence if the stream has no more than that. */
     public long newest(Reads reads, long count) {
         if (Long.compareUnsigned(count, totals.messages) >= 0) {
             return totals.firstSequence;
@@ -191,7 +191,7 @@ public final class BlockLog {
         throw new IllegalStateException("stream " + stream + ": fewer messages than " + totals.messages);
     }
 
-    /** How many messages there are at or after a sequence; of more than {@code most} it may say fewer, but not below that. */
+    /** Counts the messages at or after a sequence. Counting may stop once {@code most} is reached. */
     public long countFrom(Reads reads, long sequence, long most) {
         if (!totals.hasGaps()) {
             return totals.lastSequence - Math.max(sequence, totals.firstSequence) + 1;
@@ -233,7 +233,7 @@ public final class BlockLog {
         }
     }
 
-    /** The block with a place for the sequence; null where there is none. */
+    /** The block whose range contains the sequence; null if there is none. */
     public @Nullable BlockInfo holding(Reads reads, long sequence) {
         if (totals.mayOverlap()) {
             return holdingAmongOverlaps(reads, sequence);
@@ -252,7 +252,7 @@ public final class BlockLog {
         }
     }
 
-    /** The block in which the sequence is alive, or else the outermost one with a place for it. */
+    /** The block in which the sequence is live, or else the outermost block whose range contains the sequence. */
     private @Nullable BlockInfo holdingAmongOverlaps(Reads reads, long sequence) {
         BlockInfo found = null;
         try (Cursor cursor = reads.scanBackward(BLOCK_INFO, key(totals.lowestStart(sequence)), key(sequence + 1))) {
@@ -264,7 +264,7 @@ public final class BlockLog {
         return found;
     }
 
-    /** The last block that starts at or before the sequence; null where there is none. */
+    /** The last block that starts at or before the sequence; null if there is none. */
     public @Nullable BlockInfo atOrBefore(Reads reads, long sequence) {
         if (sequence < 1) {
             return null;
@@ -287,7 +287,7 @@ public final class BlockLog {
         return found;
     }
 
-    /** The blocks from the one that holds the sequence on. Close it. */
+    /** Iterates over the blocks, starting with the one that contains the sequence. Must be closed. */
     public Blocks from(Reads reads, long sequence) {
         BlockInfo first = holding(reads, sequence);
         return first == null
@@ -295,7 +295,7 @@ public final class BlockLog {
                 : new Blocks(first, () -> rowsFrom(reads, first.firstSequence() + 1));
     }
 
-    /** The blocks that start at or after the sequence. Close it. */
+    /** Iterates over the blocks that start at or after the sequence. Must be closed. */
     public Blocks startingFrom(Reads reads, long start) {
         return new Blocks(null, () -> rowsFrom(reads, start));
     }
@@ -304,7 +304,7 @@ public final class BlockLog {
         return reads.scan(BLOCK_INFO, key(start), StreamTables.prefix(stream).prefixEnd());
     }
 
-    /** The blocks that start at or before the sequence, backward. Close it. */
+    /** Iterates backward over the blocks that start at or before the sequence. Must be closed. */
     public Blocks backwardFrom(Reads reads, long sequence) {
         return new Blocks(null, () -> reads.scanBackward(BLOCK_INFO, key(0), key(sequence + 1)));
     }
@@ -323,7 +323,7 @@ public final class BlockLog {
         return block;
     }
 
-    /** Null where the message isn't there (any more). */
+    /** Returns null if the message does not exist. */
     public @Nullable StoredMessage find(Reads reads, long sequence) {
         BlockInfo info = holding(reads, sequence);
         if (info == null || !info.isAlive(sequence)) {
@@ -332,8 +332,8 @@ public final class BlockLog {
         return message(walkTo(reads, info, sequence), info);
     }
 
-    /** The message at a place that the subjects' index names: it is there. */
-    public StoredMessage at(Reads reads, SubjectSummary.Place place) {
+    /** The message at a location from the subject index. The message must exist. */
+    public StoredMessage at(Reads reads, SubjectSummary.Location place) {
         BlockInfo info = info(reads, place.block());
         if (info == null || !info.isAlive(place.sequence())) {
             throw new IllegalStateException("stream " + stream + ": no message at " + place);
@@ -341,7 +341,7 @@ public final class BlockLog {
         return message(walkTo(reads, info, place.sequence()), info);
     }
 
-    /** A walk that stands on the message. */
+    /** A walk positioned at the message. */
     public MessageBlock.Walk walkTo(Reads reads, BlockInfo info, long sequence) {
         MessageBlock block = read.find(
                 new ReadBlocks.Version(stream, info.firstSequence(), info.index(), info.term(), info.checksum()),
@@ -353,7 +353,7 @@ public final class BlockLog {
         return block.walkTo(offset);
     }
 
-    /** The message at which a walk stands; it has to stand at one. */
+    /** The message at the walk's current position, which must be valid. */
     public static StoredMessage message(MessageBlock.@Nullable Walk walk, @Nullable BlockInfo info) {
         if (walk == null || info == null) {
             throw new IllegalStateException("not at a message");
@@ -366,7 +366,7 @@ public final class BlockLog {
                 walk.payload());
     }
 
-    /** The first live sequence at or after this one; 0 where there is none. */
+    /** The first live sequence at or after this one; 0 if there is none. */
     public long nextLive(Reads reads, long sequence) {
         long from = sequence;
         for (BlockInfo info = begun(reads, from); info != null; info = begun(reads, from)) {
@@ -387,7 +387,7 @@ public final class BlockLog {
         }
     }
 
-    /** A block that holds the sequence, where it is found without a walk: one that starts there, or was used lately. */
+    /** The block that contains the sequence, if found without a scan: a cached block or one that starts there. */
     private @Nullable BlockInfo begun(Reads reads, long sequence) {
         BlockInfo known = used(sequence);
         return known != null ? known : info(reads, sequence);
@@ -398,7 +398,7 @@ public final class BlockLog {
         return known != null && known.getValue().holds(sequence) ? known.getValue() : null;
     }
 
-    /** The last live sequence at or before this one; 0 where there is none. */
+    /** The last live sequence at or before this one; 0 if there is none. */
     public long previousLive(Reads reads, long sequence) {
         try (Blocks blocks = backwardFrom(reads, sequence)) {
             while (blocks.next()) {
@@ -419,7 +419,10 @@ public final class BlockLog {
         return BlockInfo.decode(new BytesReader(cursor.key().slice(4, 12)).i64(), cursor.value());
     }
 
-    /** A walk over blocks. Starts before the first. Most end in a block that is known already, and open no cursor. */
+    /**
+     * Iterates over blocks, starting before the first. Most iterations stop at an already known block and never open a
+     * cursor.
+     */
     public static final class Blocks implements AutoCloseable {
         private final Supplier<Cursor> rest;
         private @Nullable BlockInfo first;

@@ -8,22 +8,22 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Blocks as streams with compression store them. Replicas on different runtimes may pack a block into different bytes: its
- * {@link BlockInfo} describes the unpacked ones.
+ * The stored block format of streams with compression. Replicas on different runtimes may compress a block to different
+ * bytes, so {@link BlockInfo} describes the uncompressed block.
  *
  * <pre>
- * 0x80, which is no version of a MessageBlock | the block's size (4) | the block, deflated
+ * 0x80, not a valid MessageBlock version | uncompressed size (4) | the deflated block
  * </pre>
  */
 final class CompressedBlocks {
     private static final int MARK = 0x80;
     private static final int PREFIX = 5;
-    /** Smaller blocks gain too little; they are packed when {@code BlockCompaction} merges them. */
+    /** Smaller blocks gain too little. They are compressed when {@code BlockCompaction} merges them. */
     private static final int MIN_BYTES = 512;
 
     private CompressedBlocks() {}
 
-    /** The block itself where packing doesn't make it smaller. */
+    /** Returns the block unchanged if compression does not make it smaller. */
     static Bytes pack(Bytes block) {
         if (block.size() < MIN_BYTES) {
             return block;
@@ -40,7 +40,7 @@ final class CompressedBlocks {
         }
     }
 
-    /** The block of a stored value, packed or not. Throws {@link IllegalArgumentException} where it is damaged. */
+    /** Returns the block in a stored value, compressed or not. Throws {@link IllegalArgumentException} if corrupt. */
     static Bytes unpack(Bytes stored) {
         BytesReader reader = new BytesReader(stored);
         if (reader.u8() != MARK) {

@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a stream's consumers gave up and other streams are to get. A copy is made in the entry that gives the message up, and
- * waits here until the other stream has it: whatever becomes of the message itself, the copy isn't lost.
+ * The queues of dead letters that a stream's consumers send to other streams. The entry that terminates or exhausts a
+ * message also stores a copy here. The copy stays until the target stream has stored it, even if the original message
+ * is removed.
  *
  * <pre>
  *   key                                           value
- *   stream (4), 0x00                              the last number that was given (8)
- *   stream (4), name of the target, 0x00, 0 (8)   how many wait for it (8), their bytes (8), no number is below (8)
+ *   stream (4), 0x00                              the last number assigned (8)
+ *   stream (4), name of the target, 0x00, 0 (8)   queued messages (8), bytes (8), lower bound of the numbers (8)
  *   stream (4), name of the target, 0x00, number  MessageBlock of one message
  * </pre>
  */
@@ -30,22 +31,22 @@ public final class DeadLetters {
     private static final String HEADER = "Dead-Letter-";
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     public static final Bounds MAX_WAITING = new Bounds(100_000, 1L << 30);
-    /** With one that comes: a state of an older build may hold far more than the bounds. */
+    /** The most dead letters dropped per added one. State from an older build may far exceed the bounds. */
     private static final int MAX_LOST = 1_000;
 
     private DeadLetters() {}
 
     /**
-     * Why, when and how often a message was delivered in vain.
+     * Why and when a message was dead-lettered, and after how many deliveries.
      *
-     * @param atNanos of the log, since the epoch
+     * @param atNanos the log time, since the epoch
      */
-    public record Obituary(String stream, String consumer, String reason, int deliveries, long atNanos) {}
+    public record DeadLetterInfo(String stream, String consumer, String reason, int deliveries, long atNanos) {}
 
-    /** What may wait for one stream; beyond that the oldest go. */
+    /** The limits of one target's queue. Beyond them, the oldest dead letters are dropped. */
     public record Bounds(long messages, long bytes) {}
 
-    /** @param first none of a lower number waits: a walk from there doesn't pass all that was deleted */
+    /** @param first a lower bound of the queued numbers, so that scans skip the deleted rows */
     private record Waiting(long messages, long bytes, long first) {
         private Waiting with(Bytes copy) {
             return new Waiting(messages + 1, bytes + copy.size(), first);
@@ -60,14 +61,14 @@ public final class DeadLetters {
         }
     }
 
-    public static MessageBlock copy(StoredMessage message, Obituary why) {
+    public static MessageBlock copy(StoredMessage message, DeadLetterInfo why) {
         return new MessageBlock.Builder(
                         256 + message.headers().size() + message.payload().size())
                 .add(Bytes.utf8(message.subject()), headers(message, why), message.payload())
                 .build();
     }
 
-    /** Returns how many older ones have gone for it. */
+    /** Returns the number of older dead letters dropped to make room. */
     public static int add(WriteBatch batch, int stream, String target, MessageBlock copy, Bounds bounds) {
         Waiting waiting = waiting(batch, stream, target).with(copy.bytes());
         put(batch, stream, target, copy.bytes());
@@ -85,7 +86,9 @@ public final class DeadLetters {
         return (int) (waiting.messages - left.messages);
     }
 
-    /** Deletes the oldest, up to a number and as long as {@code isTooMuch} of what waits. Returns what is left. */
+    /**
+     * Deletes the oldest dead letters up to {@code lastNumber}, while {@code isTooMuch} holds. Returns the remainder.
+     */
     private static Waiting drop(
             WriteBatch batch,
             int stream,
@@ -115,7 +118,7 @@ public final class DeadLetters {
         batch.put(StreamTables.DEAD_LETTERS, key(stream, target, number), copy);
     }
 
-    /** Older builds didn't count. */
+    /** Reads the queue's summary row, or counts the queue if there is none: older builds wrote no summary. */
     private static Waiting waiting(Reads reads, int stream, String target) {
         Bytes row = reads.get(StreamTables.DEAD_LETTERS, key(stream, target, 0));
         if (row != null) {
@@ -135,10 +138,7 @@ public final class DeadLetters {
         return new Waiting(reader.i64(), reader.i64(), reader.i64());
     }
 
-    /**
-     * Stores which letters wait for the target, also where none is left: the next one needn't be looked for among those that
-     * have gone.
-     */
+    /** Writes the queue's summary row, even for an empty queue, so that the next scan skips the deleted rows. */
     private static void write(WriteBatch batch, int stream, String target, Waiting waiting) {
         batch.put(
                 StreamTables.DEAD_LETTERS,
@@ -150,7 +150,7 @@ public final class DeadLetters {
                         .toBytes());
     }
 
-    private static Bytes headers(StoredMessage message, Obituary why) {
+    private static Bytes headers(StoredMessage message, DeadLetterInfo why) {
         Bytes headers = HeaderBlock.without(message.headers(), name -> name.startsWith(HEADER));
         headers = HeaderBlock.with(headers, HEADER + "Stream", why.stream());
         headers = HeaderBlock.with(headers, HEADER + "Consumer", why.consumer());
@@ -161,13 +161,13 @@ public final class DeadLetters {
         return HeaderBlock.with(headers, HEADER + "Time", at.toString());
     }
 
-    /** The target has those up to this number. */
+    /** Removes the dead letters up to this number, which the target has stored. */
     public static void remove(WriteBatch batch, int stream, String target, long lastNumber) {
         Waiting waiting = waiting(batch, stream, target);
         write(batch, stream, target, drop(batch, stream, target, waiting, lastNumber, left -> true));
     }
 
-    /** The target doesn't take the one of this number: those behind it come first. */
+    /** Moves a dead letter that the target refused to the end of the queue. */
     public static void putBehind(WriteBatch batch, int stream, String target, long number) {
         Bytes key = key(stream, target, number);
         Bytes copy = batch.get(StreamTables.DEAD_LETTERS, key);
@@ -190,7 +190,7 @@ public final class DeadLetters {
                 .sum();
     }
 
-    /** The names of the streams for which something waits. */
+    /** The names of the target streams that have queued dead letters. */
     public static List<String> targets(Reads reads, int stream) {
         List<String> targets = new ArrayList<>();
         Bytes all = StreamTables.prefix(stream);
@@ -212,13 +212,13 @@ public final class DeadLetters {
     }
 
     /**
-     * Some that wait for the same stream, oldest first.
+     * A page of one target's queue, oldest first.
      *
-     * @param numbers ascending; empty where none waits
+     * @param numbers ascending; empty if the queue is empty
      */
     public record Page(List<SequenceRange> numbers, MessageBlock messages) {}
 
-    /** At most so many bytes, but one message at least. Those below {@code from} have gone. */
+    /** Reads at most {@code maxBytes}, but at least one message. Numbers below {@code from} are already removed. */
     public static Page page(Reads reads, int stream, String target, long from, int maxBytes) {
         MessageBlock.Builder builder = new MessageBlock.Builder(maxBytes / 4);
         List<SequenceRange> numbers = new ArrayList<>();
@@ -237,7 +237,7 @@ public final class DeadLetters {
         return new Page(numbers, builder.build());
     }
 
-    /** What waits for a stream under the numbers between two (inclusive). */
+    /** Scans a target's queue between two numbers (inclusive). */
     private static Cursor scan(Reads reads, int stream, String target, long first, long last) {
         return reads.scan(StreamTables.DEAD_LETTERS, key(stream, target, first), key(stream, target, last + 1));
     }

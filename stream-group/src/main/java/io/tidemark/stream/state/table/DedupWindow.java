@@ -13,9 +13,12 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Which message ids a stream has taken lately, judged by the log's time. What was removed stays known. */
+/**
+ * A stream's deduplication window: the recently stored message IDs, which expire by log time. An ID stays in the window
+ * even if its message is removed.
+ */
 public final class DedupWindow {
-    /** Opening a cursor costs as much as a publish: rows are read ahead, about so many bytes of them. */
+    /** Opening a cursor costs as much as a publish, so about this many bytes of rows are read ahead. */
     private static final int READ_AHEAD_BYTES = 4096;
 
     private static final int ROW_BYTES = 100;
@@ -23,11 +26,11 @@ public final class DedupWindow {
 
     private final int stream;
 
-    /** The oldest rows, in their order. */
+    /** The oldest rows, in order. */
     private final Queue<Row> ahead = new ArrayDeque<>(0);
     /**
-     * The key of the next row behind those, or one below it: what is deleted before it needn't be walked over. Null
-     * where there is none.
+     * The key of the next row after the read-ahead rows, or a lower bound, so that scans skip deleted rows. Null if
+     * there is no further row.
      */
     private @Nullable Bytes oldest;
 
@@ -35,15 +38,15 @@ public final class DedupWindow {
     private BytesWriter openIds = noIds;
     private long openSequence;
 
-    /** No id that was stored after this time was taken again since, so it is forgotten unread. */
-    private long retakenAtNanos = UNKNOWN;
+    /** No ID stored after this time has been reused, so such IDs can be deleted without reading their rows. */
+    private long reusedAtNanos = UNKNOWN;
 
     public DedupWindow(int stream) {
         this.stream = stream;
         oldest = orderKey(0, 0);
     }
 
-    /** The sequence under which the id was taken within the window; 0 where it wasn't. */
+    /** The sequence stored with this ID within the window; 0 if none. */
     public long find(Reads reads, Bytes id, long nowNanos, long windowNanos) {
         Bytes value = reads.get(DEDUP, key(id));
         if (value == null) {
@@ -54,13 +57,13 @@ public final class DedupWindow {
         if (nowNanos - reader.i64() < windowNanos) {
             return sequence;
         }
-        mayRetake(nowNanos);
+        notePossibleReuse(nowNanos);
         return 0;
     }
 
-    /** An id that may still have a row is about to be remembered. */
-    public void mayRetake(long nowNanos) {
-        retakenAtNanos = nowNanos;
+    /** Called before remembering an ID that may still have a row. */
+    public void notePossibleReuse(long nowNanos) {
+        reusedAtNanos = nowNanos;
     }
 
     /** Remembers an id; {@link #flush} must follow within the same command. */
@@ -83,10 +86,10 @@ public final class DedupWindow {
         }
     }
 
-    /** Forgets some of what has left the window: {@code rows} commands' worth. */
+    /** Deletes expired IDs, up to {@code rows} commands' worth. */
     public void expire(WriteBatch batch, long nowNanos, long windowNanos, int rows) {
-        if (retakenAtNanos == UNKNOWN) {
-            mayRetake(nowNanos);
+        if (reusedAtNanos == UNKNOWN) {
+            notePossibleReuse(nowNanos);
         }
         long cutoff = nowNanos - windowNanos;
         for (int i = 0; i < rows; i++) {
@@ -124,7 +127,7 @@ public final class DedupWindow {
         BytesReader reader = new BytesReader(ids);
         while (reader.remaining() > 0) {
             Bytes key = key(reader.bytes((int) reader.varint()));
-            if (atNanos > retakenAtNanos || isOfTime(batch.get(DEDUP, key), atNanos)) {
+            if (atNanos > reusedAtNanos || isOfTime(batch.get(DEDUP, key), atNanos)) {
                 batch.delete(DEDUP, key);
             }
         }

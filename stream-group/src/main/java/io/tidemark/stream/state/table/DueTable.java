@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one stream has to do with its messages at certain times, judged by the log's time and done in bounded steps: see
- * {@link #due}. A row outlives its message: whoever takes it looks whether the message is still there. One thread.
+ * A stream's timers for message TTLs and schedules. Timers fire by log time and are processed in bounded steps, see
+ * {@link #due}. A row can outlive its message, so the caller must check that the message still exists. Not thread-safe.
  */
 public final class DueTable {
     private final int stream;
-    /** No row lies before it: what was deleted there needn't be walked over. */
+    /** A lower bound of the row keys, so that scans skip deleted rows. */
     private Bytes from;
 
     private long addedAtNanos = Long.MAX_VALUE;
@@ -28,11 +28,11 @@ public final class DueTable {
         from = key(0, 0);
     }
 
-    /** What is to be done. The codes are on disk: append new ones, never reuse or renumber. */
+    /** The action to take. The codes are stored on disk: append new ones, never reuse or renumber. */
     public enum Kind {
-        /** The message's time to live is over. */
+        /** The message's TTL has expired. */
         EXPIRE(1),
-        /** It is a schedule: what it wants is published. */
+        /** The message is a schedule that must publish. */
         PUBLISH(2);
 
         private final int code;
@@ -51,7 +51,7 @@ public final class DueTable {
         }
     }
 
-    /** One thing that is due. */
+    /** One timer. */
     public record Row(long atNanos, long sequence, Kind kind) {}
 
     /** {@link #announce} must follow within the same command. */
@@ -64,7 +64,7 @@ public final class DueTable {
         addedAtNanos = Math.min(addedAtNanos, atNanos);
     }
 
-    /** Tells the leader of the earliest time that was added. */
+    /** Reports the earliest newly added time to the leader. */
     public void announce(List<StreamEffect> effects) {
         if (addedAtNanos != Long.MAX_VALUE) {
             effects.add(new StreamEffect.DueAt(stream, addedAtNanos));
@@ -72,7 +72,7 @@ public final class DueTable {
         }
     }
 
-    /** Up to {@code limit} rows whose time has come, the earliest first. */
+    /** Up to {@code limit} rows that are due, earliest first. */
     public List<Row> due(Reads reads, long nowNanos, int limit) {
         List<Row> due = new ArrayList<>();
         Bytes end = key(nowNanos + 1, 0);
@@ -84,18 +84,18 @@ public final class DueTable {
         return due;
     }
 
-    /** Takes out the row, which is the earliest. */
+    /** Deletes the row, which must be the earliest. */
     public void take(WriteBatch batch, Row row) {
         batch.delete(DUE, key(row.atNanos, row.sequence));
         from = key(row.atNanos, row.sequence + 1);
     }
 
-    /** As the static one. */
+    /** Like the static overload, starting at the cached lower bound. */
     public long nextAtNanos(Reads reads) {
         return nextAtNanos(reads, stream, from);
     }
 
-    /** The earliest time at which something is due; 0 where nothing is. No row may lie before {@code from}. */
+    /** The earliest due time; 0 if there is none. No row may precede {@code from}. */
     public static long nextAtNanos(Reads reads, int stream, Bytes from) {
         try (Cursor cursor = reads.scan(DUE, from, StreamTables.prefix(stream).prefixEnd())) {
             return cursor.next() ? row(cursor).atNanos : 0;

@@ -7,21 +7,21 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 
 /**
- * What a group holds beside its streams: rows of stream 0, which no stream has for a number.
+ * Group-wide rows, stored under the reserved stream number 0.
  *
  * <pre>
- *   0    the highest image revision by which a stream was dropped (8)
+ *   0    the highest meta revision at which a stream was dropped (8)
  * </pre>
  */
 public final class GroupRows {
-    /** The number that no stream has. */
+    /** The reserved stream number. */
     public static final int STREAM = 0;
 
     private static final Bytes DROPPED = StreamTables.stateKey(STREAM, 0);
 
     private GroupRows() {}
 
-    /** An image that is older than this may show a stream that is gone. */
+    /** A meta image older than this revision may still list a dropped stream. */
     public static long droppedAtRevision(Reads reads) {
         Bytes row = reads.get(StreamTables.STATE, DROPPED);
         return row == null ? 0 : new BytesReader(row).i64();

@@ -9,11 +9,11 @@ import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** How much a stream may hold: what a message counts, and whether a full stream takes it. */
+/** Stream limit calculations: the accounted size of a message, and whether a full stream accepts a message. */
 public final class Limits {
     private Limits() {}
 
-    /** What a message counts for the stream's bytes: nats-server's formulas. */
+    /** A message's contribution to the stream's byte count, using nats-server's formulas. */
     public static long messageBytes(Storage storage, int subjectSize, int headerSize, int payloadSize) {
         if (storage == Storage.MEMORY) {
             return subjectSize + headerSize + payloadSize + 16L;
@@ -22,12 +22,12 @@ public final class Limits {
     }
 
     /**
-     * Null where a message may be stored.
+     * Returns null if the message may be stored.
      *
-     * @param messages how many the stream has
-     * @param bytes what they count
-     * @param onSubject how many its subject has
-     * @param oldestBytes what the subject's oldest counts, asked only where it matters
+     * @param messages the stream's message count
+     * @param bytes the stream's byte count
+     * @param onSubject the message count of the message's subject
+     * @param oldestBytes the size of the subject's oldest message; evaluated only if needed
      */
     public static @Nullable Rejected refusal(
             StreamConfig config,
@@ -49,7 +49,7 @@ public final class Limits {
             return JetStreamApiError.STORE_FAILED.with("maximum messages exceeded");
         }
         if (limits.maxBytes() > 0 && bytes + messageBytes > limits.maxBytes()) {
-            // nats-server compares with the replaced message only, even where the result would fit.
+            // nats-server compares only with the replaced message, even if the result would fit.
             if (!replaces || messageBytes > oldestBytes.getAsLong()) {
                 return JetStreamApiError.STORE_FAILED.with("maximum bytes exceeded");
             }
@@ -57,7 +57,7 @@ public final class Limits {
         return null;
     }
 
-    /** As {@link #refusal} of a stream that discards new messages, by the limit per subject alone. */
+    /** Like {@link #refusal} for a discard-new stream, but checks only the per-subject limit. */
     public static @Nullable Rejected subjectRefusal(StreamLimits limits, long onSubject) {
         return limits.discardNewPerSubject() && isFull(limits, onSubject)
                 ? JetStreamApiError.STORE_FAILED.with("maximum messages per subject exceeded")
@@ -68,18 +68,18 @@ public final class Limits {
         return limits.maxMessagesPerSubject() > 0 && onSubject >= limits.maxMessagesPerSubject();
     }
 
-    /** True where a replacement must be carried out before the next message is judged. */
-    public static boolean judgesTotals(StreamConfig config) {
+    /** Whether a replaced message must be removed before the next message is validated. */
+    public static boolean enforcesTotalsOnPublish(StreamConfig config) {
         StreamLimits limits = config.limits();
         return limits.discard() == Discard.NEW && (limits.maxMessages() > 0 || limits.maxBytes() > 0);
     }
 
-    /** How many messages too many there are. */
+    /** The number of messages above the limit. */
     public static long excessMessages(StreamLimits limits, Totals totals) {
         return limits.maxMessages() > 0 ? Math.max(0, totals.messages - limits.maxMessages()) : 0;
     }
 
-    /** How many bytes too many there are. */
+    /** The number of bytes above the limit. */
     public static long excessBytes(StreamLimits limits, Totals totals) {
         return limits.maxBytes() > 0 ? Math.max(0, totals.bytes - limits.maxBytes()) : 0;
     }

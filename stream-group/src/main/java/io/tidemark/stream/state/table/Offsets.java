@@ -6,14 +6,14 @@ import io.tidemark.storage.BytesWriter;
 import java.util.BitSet;
 
 /**
- * The bytes of a set of positions within one block, 0-based.
+ * Encodes a set of 0-based offsets within one block.
  *
  * <pre>
  *   runs     0 (1) | (gap since the last run's end (varint) | length (varint))*
  *   bitmap   1 (1) | bits, least significant first
  * </pre>
  *
- * The shorter form is taken, so the same set gives the same bytes.
+ * The shorter form is used, so equal sets always have the same encoding.
  */
 final class Offsets {
     private static final int RUNS = 0;

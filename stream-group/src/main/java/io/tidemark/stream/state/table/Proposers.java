@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who numbers frames to one stream, which number comes next, and the outcomes of the last ones. What a repetition would
- * harm is applied once. A proposer's time is extended by its use; once that is over, {@link #close} may forget it.
+ * Deduplicates frames, so that non-idempotent operations are applied once. For each proposer to one stream, stores the
+ * next expected frame number and the outcomes of the latest frames. Each frame extends the proposer's lifetime; {@link
+ * #removeExpired} removes expired proposers.
  */
 public final class Proposers {
     private static final long IDLE_NANOS = 600_000_000_000L;
@@ -64,7 +65,7 @@ public final class Proposers {
         }
     }
 
-    /** Null where the frame is the next one and must be applied; else what to answer. */
+    /** Returns null if the frame is the next one and must be applied; otherwise the reply to send. */
     public @Nullable StreamReply validate(Position position, Frame frame, Reads reads) {
         Open proposer = open.get(frame.proposer());
         if (proposer == null) {
@@ -88,7 +89,9 @@ public final class Proposers {
         return StreamCodec.decodeReply(kept);
     }
 
-    /** Keeps what became of the frame that was just applied. Returns true where another proposer's time is over. */
+    /**
+     * Stores the outcome of the frame just applied. Returns true if the proposer is new and another one has expired.
+     */
     public boolean applied(Position position, Frame frame, FrameOutcome outcome, WriteBatch batch) {
         Open before = open.get(frame.proposer());
         int window = before == null ? Math.max(1, Math.min(MAX_WINDOW, frame.window())) : before.window;
@@ -100,12 +103,12 @@ public final class Proposers {
                 OUTCOMES,
                 outcomeKey(frame.proposer(), frame.number(), window),
                 StreamCodec.encode(new StreamReply.FrameApplied(frame.number(), outcome)));
-        return before == null && !dead(position).isEmpty();
+        return before == null && !expired(position).isEmpty();
     }
 
-    /** Forgets those whose time is over. */
-    public void close(Position position, WriteBatch batch) {
-        for (ProposerId id : dead(position)) {
+    /** Removes expired proposers. */
+    public void removeExpired(Position position, WriteBatch batch) {
+        for (ProposerId id : expired(position)) {
             open.remove(id);
             Bytes key = key(id);
             batch.delete(PROPOSERS, key);
@@ -119,14 +122,14 @@ public final class Proposers {
         }
     }
 
-    private List<ProposerId> dead(Position position) {
-        List<ProposerId> dead = new ArrayList<>();
+    private List<ProposerId> expired(Position position) {
+        List<ProposerId> expired = new ArrayList<>();
         for (Map.Entry<ProposerId, Open> entry : open.entrySet()) {
             if (entry.getValue().openUntilNanos < position.timeNanos()) {
-                dead.add(entry.getKey());
+                expired.add(entry.getKey());
             }
         }
-        return dead;
+        return expired;
     }
 
     private Bytes key(ProposerId id) {

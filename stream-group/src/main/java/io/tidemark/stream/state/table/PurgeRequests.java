@@ -13,15 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The purges whose askers submit step after step, and count what goes. Each has a row, by which its messages are {@code PendingDeletes}
- * from the first step on, and by which the stream finishes it where the asker is gone. One command's.
+ * Tracks the purges that the requester drives step by step while counting the removed messages. Each purge has a row,
+ * which makes the messages {@code PendingDeletes} from the first step on and lets the stream finish the purge if the
+ * requester disappears. One instance per command.
  *
  * <pre>
- *   ASKED_PURGE_ROW, before (8), filter     when the stream takes over (8)
+ *   ASKED_PURGE_ROW, before (8), filter     the time at which the stream takes over (8)
  * </pre>
  */
 public final class PurgeRequests {
-    /** Longer than a change of the leader takes. */
+    /** Longer than a leader change takes. */
     static final long TIMEOUT_NANOS = 10_000_000_000L;
 
     private final int stream;
@@ -42,7 +43,7 @@ public final class PurgeRequests {
         return rows(reads, stream).stream().map(Row::purge).toList();
     }
 
-    /** A step was done of the purge of all that passes the filter before a sequence. */
+    /** Records a step of the purge identified by its filter and its exclusive upper sequence. */
     public void stepped(String filter, long before, boolean isLast) {
         Bytes key = key(filter, before);
         boolean isKnown = batch.get(StreamTables.STATE, key) != null;
@@ -52,14 +53,14 @@ public final class PurgeRequests {
                     key,
                     new BytesWriter(8).i64(nowNanos + TIMEOUT_NANOS).toBytes());
             if (!isKnown) {
-                effects.add(new StreamEffect.FreeNeeded(stream));
+                effects.add(new StreamEffect.MaintenanceNeeded(stream));
             }
         } else if (isKnown) {
             batch.delete(StreamTables.STATE, key);
         }
     }
 
-    /** Takes out the purges that nobody goes on with, and says when to look at the others again. */
+    /** Removes and returns the purges that have timed out, and schedules the next check for the others. */
     public List<Purge> takeAbandoned() {
         List<Purge> abandoned = new ArrayList<>();
         for (Row row : rows(batch, stream)) {

@@ -3,18 +3,18 @@ package io.tidemark.stream.state.table;
 import io.tidemark.stream.model.message.MessageBlock;
 import java.util.function.Supplier;
 
-/** Blocks that were read lately, for who reads some message of them next. */
+/** A cache of recently read blocks, for later reads of other messages in them. */
 public interface ReadBlocks {
-    /** Keeps nothing. */
+    /** Caches nothing. */
     ReadBlocks NONE = (version, read) -> read.get();
 
-    /** The block, from {@code read} where it isn't held. */
+    /** Returns the cached block, or loads the block with {@code read}. */
     MessageBlock find(Version version, Supplier<MessageBlock> read);
 
     /**
-     * Names a block's bytes: they are written anew under the same sequence where messages are erased or moved.
+     * Identifies a block's bytes. A block is rewritten under the same sequence when messages are erased or moved.
      *
-     * @param index the entry that wrote them; {@code term} too
+     * @param index with {@code term}, identifies the log entry that wrote the bytes
      */
     record Version(int stream, long firstSequence, long index, long term, int checksum) {}
 }

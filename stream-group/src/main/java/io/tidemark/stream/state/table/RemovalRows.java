@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   row                              value
- *   PURGE_ROW, number (8)            is a roll-up (1) | before (8) | keep (8) | size of from (varint) | from | filter
- *   SUBJECT_LIMIT_ROW                the next subject to be cut to the limit per subject
- *   INTEREST_ROW                     next sequence (8) | where this round ends (8) | whether another one follows (1)
+ *   PURGE_ROW, number (8)            is a rollup (1) | before (8) | keep (8) | size of from (varint) | from | filter
+ *   SUBJECT_LIMIT_ROW                the next subject to trim to the per-subject limit
+ *   INTEREST_ROW                     next sequence (8) | end of this pass (8) | whether another pass follows (1)
  * </pre>
  */
 public final class RemovalRows {
@@ -36,7 +36,7 @@ public final class RemovalRows {
         }
     }
 
-    /** What is left of a stream's purges and roll-ups, as far as they know where they end. */
+    /** The remainders of a stream's unfinished purges and rollups whose upper sequence is already known. */
     public static List<Purge> purges(Reads reads, int stream) {
         List<Purge> left = new ArrayList<>(PurgeRequests.all(reads, stream));
         Bytes first = StreamTables.stateKey(stream, StreamTables.PURGE_ROW);
@@ -60,12 +60,12 @@ public final class RemovalRows {
         return new Purge(value.rest().utf8(), before, keep, false, from);
     }
 
-    /** Whether some subjects of a stream may hold more than their limit. */
+    /** Whether some of a stream's subjects may exceed the per-subject limit. */
     public static boolean limitsSubjects(Reads reads, int stream) {
         return reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.SUBJECT_LIMIT_ROW)) != null;
     }
 
-    /** Where a stream may still hold messages that have lost their last consumer; null where it holds none. */
+    /** The range that may still hold messages that no consumer needs; null if there is none. */
     public static @Nullable SequenceRange unswept(Reads reads, int stream) {
         Bytes running = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.INTEREST_ROW));
         if (running == null) {
@@ -82,7 +82,9 @@ public final class RemovalRows {
         return reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.SWEEP_ROW)) != null;
     }
 
-    /** How many subjects have messages; of very many, no fewer than that until their summaries are corrected. */
+    /**
+     * The number of subjects with messages. With very many subjects, an upper bound until the summaries are corrected.
+     */
     public static long liveSubjects(Reads reads, int stream, Totals totals) {
         if (!totals.hasStaleSummaries || totals.subjects > MAX_COUNTED) {
             return Math.min(totals.subjects, totals.messages);

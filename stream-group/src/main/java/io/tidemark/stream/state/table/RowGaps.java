@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where subjects are known to have no rows in the index. A store walks over deleted rows until it has compacted them: with an old
- * job left on a subject, the search for its last message would pass all jobs that were done since, at each ack. Only in memory,
- * and forgetting changes no result. One thread.
+ * Caches the ranges in which a subject has no index rows. The store scans over deleted rows until they are compacted.
+ * Without this cache, if one old message remains on a work queue subject, each ack's search for the subject's last
+ * message would scan the rows of all messages acked since. In memory only; dropping the cache changes no result. Not
+ * thread-safe.
  */
 final class RowGaps {
     private static final int KEPT_SUBJECTS = 1024;
     private static final int KEPT_PER_SUBJECT = 8;
     private static final long SUBJECT_BYTES = 500;
 
-    /** A shorter one is walked as quickly as it is stepped over. */
+    /** A shorter gap is as fast to scan as to skip. */
     private static final long MIN_LENGTH = 32;
 
-    /** Ascending, and apart from each other. */
+    /** Each subject's gaps, ascending and disjoint. */
     private final Map<Bytes, List<Gap>> gaps = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, List<Gap>> eldest) {
@@ -29,7 +30,7 @@ final class RowGaps {
         }
     };
 
-    /** No block that starts between the two (inclusive) has a row. */
+    /** No block that starts in this range (inclusive) has a row. */
     record Gap(long from, long upTo) {
         /** Below all blocks. */
         static final Gap BOTTOM = new Gap(-1, -1);
@@ -39,7 +40,7 @@ final class RowGaps {
         }
     }
 
-    /** The highest one that begins at or below the sequence. */
+    /** The highest gap that starts at or below the sequence. */
     Gap below(Bytes subject, long sequence) {
         Gap found = Gap.BOTTOM;
         for (Gap gap : gaps.getOrDefault(subject, List.of())) {
@@ -48,7 +49,7 @@ final class RowGaps {
         return found;
     }
 
-    /** The subject's last row is that of this block, and it had none above the sequence before. */
+    /** Records that the subject's last row belongs to {@code block}, and that no row existed above {@code upTo}. */
     void lastRowIs(Bytes subject, long block, long upTo) {
         Gap above = new Gap(block + 1, upTo);
         if (above.length() < MIN_LENGTH) {
@@ -62,7 +63,7 @@ final class RowGaps {
         known.add(above);
     }
 
-    /** The subject gets a row for this block, which may be an old one that messages were moved into. */
+    /** Records a new row of the subject. The block may be an old one into which messages were moved. */
     void listed(Bytes subject, long block) {
         List<Gap> known = gaps.isEmpty() ? null : gaps.get(subject);
         if (known != null) {

@@ -7,15 +7,15 @@ import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 
-/** Up to where a stream has copied each of its sources: rows of the stream's state, by the source's key. */
+/** The sequence up to which a stream has copied each source. Stored in the stream's state table by source key. */
 public final class SourcePositions {
     private SourcePositions() {}
 
     /**
-     * The last sequence that was copied; 0 where none was.
+     * The last sequence copied; 0 if none.
      *
-     * @param origin of the stream that has the source's name now: what was copied of another one doesn't count. Empty where
-     *     it isn't known, as in what older builds wrote
+     * @param origin identifies the stream that now has the source's name; a position recorded for another stream of
+     *     that name is ignored. Empty if unknown, as in rows written by older builds
      */
     public static long read(Reads reads, int stream, String source, String origin) {
         Bytes row = reads.get(StreamTables.STATE, key(stream, source));
@@ -45,7 +45,7 @@ public final class SourcePositions {
                         .toBytes());
     }
 
-    /** The key for what the consumers of that stream gave up; no source is called like that. */
+    /** The key for dead letters received from the given stream. Cannot collide with a source key. */
     public static String ofDeadLetters(String streamId) {
         return ".dead " + streamId;
     }

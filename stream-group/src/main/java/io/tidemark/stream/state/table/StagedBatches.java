@@ -26,9 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The atomic batches that publishers have begun and not committed yet, with their messages: part of the stream's state, so
- * that another leader goes on with them. Bounded in number, messages and bytes; what gets no message for a while is given
- * up. One thread.
+ * Uncommitted atomic batches and their messages. They are replicated with the stream's state, so a new leader can
+ * continue them. The number of batches, messages and bytes is bounded, and idle batches time out. Not thread-safe.
  */
 public final class StagedBatches {
     private static final int MAX_BATCHES = 50;
@@ -46,7 +45,7 @@ public final class StagedBatches {
         this.stream = stream;
     }
 
-    /** A batch that waits for more. Its number is the row's. */
+    /** An open batch. {@code number} is part of the batch's row keys. */
     private record Batch(String id, long number, int messages, long bytes, long usedAtNanos) {
         Bytes encode() {
             return new BytesWriter(96)
@@ -67,9 +66,9 @@ public final class StagedBatches {
     }
 
     /**
-     * What became of a message: staged where both are null.
+     * The result of adding a message. If {@code refused} and {@code complete} are both null, the message was staged.
      *
-     * @param zones that the messages of a complete batch name
+     * @param zones the time zones that the messages of a complete batch refer to
      */
     public record Step(@Nullable Rejected refused, @Nullable MessageBlock complete, List<ZoneOffsets> zones) {
         private static final Step STAGED_ONLY = new Step(null, null, List.of());
@@ -103,7 +102,7 @@ public final class StagedBatches {
         }
     }
 
-    /** Takes a message of a batch; the last one completes it. */
+    /** Adds a message to its batch. A commit message completes the batch. */
     public Step take(
             WriteBatch batch,
             Position position,
@@ -195,7 +194,7 @@ public final class StagedBatches {
                 : null;
     }
 
-    /** As the advisory says it; empty where there is none. */
+    /** The reason for the batch-abandoned advisory; empty if no advisory is sent. */
     private static String reason(Rejected refusal) {
         return switch (refusal.error()) {
             case BATCH_TOO_LARGE -> "large";
@@ -205,7 +204,7 @@ public final class StagedBatches {
         };
     }
 
-    /** Negative where there is none, or no number. */
+    /** Negative if the header is missing or not a number. */
     private static int sequence(@Nullable String text) {
         try {
             return text == null ? -1 : (int) Math.min(Integer.MAX_VALUE, Text.parseLong(text));
@@ -222,7 +221,10 @@ public final class StagedBatches {
         return highest + 1;
     }
 
-    /** All messages in order; where the batch was ended by a message that isn't stored, the last one says that it commits. */
+    /**
+     * All messages in order. If an unstored end-of-batch message completed the batch, the last one gets the commit
+     * header.
+     */
     private MessageBlock messages(WriteBatch batch, Batch of, boolean isEnded) {
         MessageBlock.Builder all = new MessageBlock.Builder((int) of.bytes + 16);
         for (int sequence = 1; sequence <= of.messages; sequence++) {
@@ -242,7 +244,7 @@ public final class StagedBatches {
         return all.build();
     }
 
-    /** Gives up the batches that had no message for long. */
+    /** Abandons the batches that have been idle for too long. */
     public void expire(WriteBatch batch, long nowNanos, List<StreamEffect> effects) {
         for (Batch each : new ArrayList<>(open.values())) {
             if (nowNanos - each.usedAtNanos >= IDLE_NANOS) {
@@ -252,7 +254,7 @@ public final class StagedBatches {
         }
     }
 
-    /** When {@link #expire} is wanted next; {@link Long#MAX_VALUE} for never. */
+    /** The next time at which {@link #expire} must run; {@link Long#MAX_VALUE} for never. */
     public long expiresAtNanos() {
         long earliest = Long.MAX_VALUE;
         for (Batch each : open.values()) {

@@ -15,16 +15,19 @@ import io.tidemark.stream.model.config.StreamConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a stream takes no more commands: an entry that can't be applied to what it holds. It is the same on all replicas, and
- * ends with the next change of the config, which leaves the entry out.
+ * Records that a stream refuses commands because a log entry could not be applied to its state. All replicas halt
+ * identically. The next config change lifts the halt, and the failed entry stays skipped.
  *
- * @param index of the entry
- * @param metaRevision what is newer ends it
+ * @param index the log index of the failed entry
+ * @param metaRevision a config with a newer revision lifts the halt
  */
 public record StreamHalt(long index, long metaRevision, String why) {
-    /** An exception's text depends on the JVM, and even on what it has compiled: from format 7 on it is only logged. */
-    public static StreamHalt at(Position position, long metaRevision, RuntimeException cause, ApplyVersion rules) {
-        String why = rules.isAtLeast(ApplyVersion.FORMAT_7) ? "the server's log says why" : cause.toString();
+    /**
+     * An exception's text depends on the JVM and even on JIT compilation, so from format 7 on the text is only logged.
+     */
+    public static StreamHalt at(
+            Position position, long metaRevision, RuntimeException cause, ApplyVersion applyVersion) {
+        String why = applyVersion.isAtLeast(ApplyVersion.FORMAT_7) ? "the server's log says why" : cause.toString();
         return new StreamHalt(position.index(), metaRevision, why);
     }
 
@@ -54,7 +57,7 @@ public record StreamHalt(long index, long metaRevision, String why) {
         return command instanceof Configure configure && configure.metaRevision() > metaRevision;
     }
 
-    /** Up to format 6, a schedule for the epoch made apply throw. That says nothing about what the stream holds. */
+    /** Up to format 6, a schedule due at the epoch made apply throw. Such a halt does not indicate damaged state. */
     public boolean isOfAFixedDefect(StreamConfig config) {
         return config.features().allowSchedules() && why.contains("IndexOutOfBoundsException");
     }

@@ -13,30 +13,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a stream's facts live. Every key starts with the stream's number (4).
+ * The tables and row layout of a stream. Every key starts with the stream number (4 bytes).
  *
  * <pre>
  *   table           key                                     value
- *   stream_state    0                                       the last Configure, as it stood in the log
+ *   stream_state    0                                       the last Configure, encoded as a log entry
  *                   1                                       Totals
- *                   2 to 4                                  what is still to be removed, see Unfinished
- *                   5                                       Stop: the entry that can't be applied
- *                   6                                       sequence (8): before it nothing is left to go by age
- *                   8                                       the log's time (8) at which the stream left the group
- *                   32                                      how far the subjects' index is cleared of a cut, see IndexSweep
+ *                   2 to 4                                  unfinished removals, see RemovalRows
+ *                   5                                       StreamHalt: the entry that cannot be applied
+ *                   6                                       sequence (8) below which no message is subject to max_age
+ *                   7, source key                           SourcePositions
+ *                   8                                       the log time (8) at which the stream left the group
+ *                   32                                      progress of the subject index cleanup, see IndexSweep
  *                   33                                      PurgeRequests
- *   stream_state    of stream number 0, which no stream has: GroupRows
- *   blocks          first sequence (8)                      MessageBlock, as it came or as CompressedBlocks has it
- *   block_info      first sequence (8)                      BlockInfo: what of the block is alive, who wrote it
+ *   stream_state    under the reserved stream number 0: GroupRows
+ *   blocks          first sequence (8)                      MessageBlock, plain or in the format of CompressedBlocks
+ *   block_info      first sequence (8)                      BlockInfo: live messages, the entry that wrote the block
  *   subjects        subject                                 SubjectSummary: count, first, last
  *   subject_blocks  subject, 0x00, block's sequence (8)     Offsets of the subject's live messages in that block;
- *                                                           only where its summary doesn't name them all
+ *                                                           only if the summary does not list them all
  *   dedup           message id                              sequence (8), stored at (nanos, 8)
- *   dedup_order     stored at (8), sequence (8)             the ids stored then
- *   due             at (nanos, 8), sequence (8)             DueTable.Kind: what is to be done with the message then
+ *   dedup_order     stored at (8), sequence (8)             the ids stored at that time
+ *   due             at (nanos, 8), sequence (8)             DueTable.Kind: the action due for the message
  *   staged          batch's number (8), 0 (4)               StagedBatches.Batch
  *                   batch's number (8), its sequence (4)    MessageBlock of one message
- *                   batch's number (8), 2^30 + sequence (4) ZoneOffsets that the message names
+ *                   batch's number (8), 2^30 + sequence (4) ZoneOffsets that the message refers to
  *   dead_letters    see DeadLetters                         MessageBlock of one message
  *   proposers       gateway (8), loop (4), counter (8)      last number, window, open until
  *   outcomes        proposer's key, number mod window (4)   number (8), the reply
@@ -57,7 +58,7 @@ public final class StreamTables {
     public static final Table PROPOSERS = new Table("proposers", Table.Values.SMALL);
     public static final Table OUTCOMES = new Table("outcomes", Table.Values.SMALL);
 
-    /** The tables of messages and frames. */
+    /** The tables for messages and frames: all except {@code CONSUMERS}. */
     public static final List<Table> MESSAGE_TABLES = List.of(
             STATE,
             BLOCKS,
@@ -90,12 +91,12 @@ public final class StreamTables {
     private StreamTables() {}
 
     /**
-     * Deletes the rows of a range that mostly has few: one by one then. Each range that is deleted as such slows down all reads
-     * of its table, until that is flushed.
+     * Deletes a key range, row by row if the range is small, as it usually is. Each range deletion slows all reads of
+     * the table until the table is flushed.
      */
     public static void deleteRows(WriteBatch batch, Table table, Bytes from, @Nullable Bytes to) {
         List<Bytes> keys = new ArrayList<>();
-        // A walk reads the values, too.
+        // A scan also reads the values.
         int most = table.values() == Table.Values.LARGE ? MAX_SINGLE_LARGE : MAX_SINGLE;
         try (Cursor rows = batch.scan(table, from, to)) {
             while (keys.size() <= most && rows.next()) {
@@ -109,7 +110,7 @@ public final class StreamTables {
         }
     }
 
-    /** Deletes all that the group holds of the stream. */
+    /** Deletes all of the stream's rows in the group. */
     public static void deleteAll(int stream, WriteBatch batch) {
         Bytes prefix = prefix(stream);
         MESSAGE_TABLES.forEach(table -> deleteRows(batch, table, prefix, prefix.prefixEnd()));
@@ -128,7 +129,7 @@ public final class StreamTables {
         return new BytesWriter(12).i32(stream).i64(sequence).toBytes();
     }
 
-    /** The last Configure that was applied; null where there was none. */
+    /** The last Configure that was applied; null if there was none. */
     public static @Nullable Configure configured(Reads reads, int stream) {
         Bytes row = reads.get(STATE, stateKey(stream, CONFIGURE_ROW));
         return row == null ? null : (Configure) StreamCodec.decodeEntry(row).command();

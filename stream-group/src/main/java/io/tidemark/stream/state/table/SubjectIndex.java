@@ -9,7 +9,7 @@ import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.model.subject.SubjectFilter;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -21,14 +21,14 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages of one stream have which subject: a summary per subject, and where that doesn't name them all, per subject
- * and block the positions of its live messages. The static part reads; an instance writes, with the summaries used last in
- * memory. One thread.
+ * One stream's index from subjects to messages. Each subject has a summary. If the summary cannot list all messages,
+ * the subject also has one row per block with the offsets of its live messages. Static methods read; an instance writes
+ * and caches recently used summaries. Not thread-safe.
  */
 public final class SubjectIndex {
     private static final int KEPT_SUMMARIES = 100_000;
 
-    /** The size of a summary in memory, with a subject of a usual length. */
+    /** The in-memory size of a summary with a subject of typical length. */
     private static final long SUMMARY_BYTES = 250;
 
     private final int stream;
@@ -42,7 +42,7 @@ public final class SubjectIndex {
         }
     };
 
-    /** @param isLimited whether the stream has a limit per subject */
+    /** @param isLimited whether the stream has a per-subject limit */
     public SubjectIndex(int stream, Totals totals, BooleanSupplier isLimited) {
         this.stream = stream;
         this.totals = totals;
@@ -50,12 +50,13 @@ public final class SubjectIndex {
     }
 
     /**
-     * Null where the subject has no message. The summary is the index's own: hands off. Without a limit per subject it may be
-     * {@link SubjectSummary#isStale stale}: an append doesn't need the count, and correcting it takes a walk.
+     * Returns null if the subject has no message. The index owns the summary; do not modify. Without a per-subject
+     * limit the summary may be {@link SubjectSummary#isStale stale}, because an append does not need the count and a
+     * correction requires a scan.
      */
     public @Nullable SubjectSummary find(Reads reads, Bytes subject) {
         SubjectSummary summary = cached(reads, subject);
-        if (summary == null || summary.isCutOff(totals)) {
+        if (summary == null || summary.isTruncated(totals)) {
             return null;
         }
         return mayStayStale(summary) ? summary : corrected(reads, stream, totals, subject, summary);
@@ -74,9 +75,9 @@ public final class SubjectIndex {
     }
 
     /**
-     * Adds a subject's messages of a new block.
+     * Indexes a subject's messages in a new block.
      *
-     * @param before the subject's summary; null where it had no message
+     * @param before the subject's summary; null if the subject had no message
      */
     public void add(
             WriteBatch batch,
@@ -84,8 +85,8 @@ public final class SubjectIndex {
             @Nullable SubjectSummary before,
             long block,
             BitSet offsets,
-            Place first,
-            Place last) {
+            Location first,
+            Location last) {
         if (before == null) {
             dropCutOff(batch, subject);
         }
@@ -105,15 +106,18 @@ public final class SubjectIndex {
         put(batch, subject, summary);
     }
 
-    /** A subject without messages may have a summary that the sweep behind a {@code PrefixTruncation} hasn't reached. */
+    /**
+     * A subject without messages may still have a summary that the sweep after a {@code PrefixTruncation} has not
+     * reached.
+     */
     private void dropCutOff(WriteBatch batch, Bytes subject) {
         if (totals.hasStaleSummaries) {
             correct(batch, subject);
         }
     }
 
-    /** Makes a message the only one of a subject that has no rows; {@code before} as for {@link #add}. */
-    public void replace(WriteBatch batch, Bytes subject, @Nullable SubjectSummary before, Place only) {
+    /** Makes a message the only one of a subject that has no index rows. {@code before} is as for {@link #add}. */
+    public void replace(WriteBatch batch, Bytes subject, @Nullable SubjectSummary before, Location only) {
         if (before == null) {
             dropCutOff(batch, subject);
         }
@@ -127,7 +131,7 @@ public final class SubjectIndex {
         gaps.listed(subject, block);
     }
 
-    /** Writes a subject's part of a block into which messages were moved; {@link #drop} came before. */
+    /** Indexes a subject's messages that were moved into a block. Call {@link #drop} for the old blocks first. */
     public void move(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
         SubjectSummary summary = changing(batch, subject);
         summary.first = moved(summary.first, block, offsets);
@@ -138,7 +142,10 @@ public final class SubjectIndex {
         put(batch, subject, summary);
     }
 
-    /** The summary of a subject whose messages go or move. It stays stale where {@link #find} leaves it so. */
+    /**
+     * The summary of a subject whose messages are being removed or moved. Stays stale in the same cases as {@link
+     * #find}.
+     */
     private SubjectSummary changing(WriteBatch batch, Bytes subject) {
         SubjectSummary summary = cached(batch, subject);
         return summary != null && mayStayStale(summary) ? summary : known(batch, subject);
@@ -157,13 +164,16 @@ public final class SubjectIndex {
         return summary;
     }
 
-    /** Takes what a {@code PrefixTruncation} has removed out of a summary's row; null where nothing is left. The totals must be written after it. */
+    /**
+     * Corrects a stored summary after a {@code PrefixTruncation}; returns null if no message remains. The caller must
+     * write the totals afterwards.
+     */
     public @Nullable SubjectSummary correct(WriteBatch batch, Bytes subject) {
         SubjectSummary summary = cached(batch, subject);
         if (summary == null || !summary.isStale(totals)) {
             return summary;
         }
-        if (summary.isCutOff(totals)) {
+        if (summary.isTruncated(totals)) {
             delete(batch, subject);
             totals.subjects--;
             return null;
@@ -173,14 +183,14 @@ public final class SubjectIndex {
         return exact;
     }
 
-    private static @Nullable Place moved(@Nullable Place place, long block, BitSet offsets) {
+    private static @Nullable Location moved(@Nullable Location place, long block, BitSet offsets) {
         long offset = place == null ? -1 : place.sequence() - block;
         return place != null && offset >= 0 && offset < offsets.length() && offsets.get((int) offset)
-                ? new Place(place.sequence(), block, place.size())
+                ? new Location(place.sequence(), block, place.size())
                 : place;
     }
 
-    /** Takes positions out of a subject's part of a block; {@link #settle} must follow. */
+    /** Removes offsets from a subject's row for a block. {@link #settle} must follow. */
     public void remove(WriteBatch batch, Bytes subject, long block, BitSet offsets) {
         if (!changing(batch, subject).isListed) {
             return;
@@ -199,7 +209,7 @@ public final class SubjectIndex {
         }
     }
 
-    /** Drops a subject's part of a block that goes as a whole; {@link #settle} must follow. */
+    /** Deletes a subject's row for a block that is deleted entirely. {@link #settle} must follow. */
     public void drop(WriteBatch batch, Bytes subject, long block) {
         if (changing(batch, subject).isListed) {
             batch.delete(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, block));
@@ -207,10 +217,10 @@ public final class SubjectIndex {
     }
 
     /**
-     * Corrects a subject's summary after messages between two sequences (inclusive) were taken out of its rows. Returns
-     * false where none is left.
+     * Updates a subject's summary after messages between two sequences (inclusive) were removed from the subject's
+     * rows. Returns false if no message remains.
      *
-     * @param fromOldest nothing below the highest one stays
+     * @param fromOldest true if no message below {@code highest} remains
      */
     public boolean settle(
             WriteBatch batch, Bytes subject, long removed, long lowest, long highest, boolean fromOldest) {
@@ -232,7 +242,7 @@ public final class SubjectIndex {
         if (isLastGone) {
             summary.last = lastPlace(batch, subject, summary);
         }
-        if (summary.isCutOff(totals)) {
+        if (summary.isTruncated(totals)) {
             delete(batch, subject);
             return false;
         }
@@ -240,7 +250,7 @@ public final class SubjectIndex {
             batch.delete(SUBJECT_BLOCKS, SubjectRows.key(stream, subject, summary.last.block()));
             summary.leave(summary.last);
         } else if (!summary.isStale(totals) && (fromOldest || lowest <= summary.firstBound)) {
-            // A stale summary keeps its bound, which says that its count is still to be corrected.
+            // A stale summary keeps its bound, which shows that the count still needs correction.
 
             summary.firstBound = Math.max(summary.firstBound, (fromOldest ? highest : lowest) + 1);
             summary.first = null;
@@ -249,7 +259,10 @@ public final class SubjectIndex {
         return true;
     }
 
-    /** Builds up to format 5 could move a subject's lower bound past messages that stayed in or between merged blocks. */
+    /**
+     * Builds up to format 5 could raise a subject's lower bound past messages that remained in or between merged
+     * blocks.
+     */
     public void repairBound(WriteBatch batch, Bytes subject, SubjectSummary summary) {
         long first = next(batch, stream, totals, subject, summary, 1);
         if (first > 0 && first < summary.firstBound) {
@@ -283,12 +296,12 @@ public final class SubjectIndex {
         kept.put(subject, summary);
     }
 
-    /** The newest message that is left where the summary's last one has gone. */
-    private Place lastPlace(Reads reads, Bytes subject, SubjectSummary summary) {
+    /** The newest remaining message, after the summary's last message was removed. */
+    private Location lastPlace(Reads reads, Bytes subject, SubjectSummary summary) {
         long upTo = summary.last.sequence();
         for (long high = upTo; high >= 0; ) {
             RowGaps.Gap gap = gaps.below(subject, high);
-            Place found = gap.upTo() < high ? lastPlace(reads, subject, summary, gap.upTo() + 1, high) : null;
+            Location found = gap.upTo() < high ? lastPlace(reads, subject, summary, gap.upTo() + 1, high) : null;
             if (found != null) {
                 gaps.lastRowIs(subject, found.block(), upTo);
                 return found;
@@ -298,40 +311,45 @@ public final class SubjectIndex {
         throw new IllegalStateException("stream " + stream + ": no index rows for " + subject);
     }
 
-    /** In the blocks that start between two sequences (inclusive); null where they have no row. */
-    private @Nullable Place lastPlace(Reads reads, Bytes subject, SubjectSummary summary, long low, long high) {
+    /** Searches the blocks that start between two sequences (inclusive); returns null if they have no row. */
+    private @Nullable Location lastPlace(Reads reads, Bytes subject, SubjectSummary summary, long low, long high) {
         try (SubjectRows rows = SubjectRows.backward(reads, stream, subject, summary, low, high)) {
             while (rows.next()) {
                 long lastOffset = summary.last.sequence() - rows.block();
                 int offset = rows.offsets().previousSetBit((int) Math.min(Integer.MAX_VALUE, lastOffset));
                 if (offset >= 0) {
-                    return new Place(rows.block() + offset, rows.block(), SubjectSummary.UNKNOWN_SIZE);
+                    return new Location(rows.block() + offset, rows.block(), SubjectSummary.UNKNOWN_SIZE);
                 }
             }
             return null;
         }
     }
 
-    /** The summary without what a {@code PrefixTruncation} has removed, which isn't all. Counts what went or what stays: the shorter stretch. */
+    /**
+     * The summary without the messages that a {@code PrefixTruncation} removed; some messages must remain. Counts
+     * either the removed or the remaining messages, whichever range is shorter.
+     */
     static SubjectSummary corrected(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary) {
         if (!summary.isStale(totals)) {
             return summary;
         }
-        if (!summary.isListed || summary.last.sequence() - totals.cutAt < totals.cutAt - summary.firstBound) {
-            return summary.newest(count(reads, stream, totals, subject, summary, totals.cutAt), totals.cutAt);
+        if (!summary.isListed
+                || summary.last.sequence() - totals.truncatedAt < totals.truncatedAt - summary.firstBound) {
+            return summary.newest(
+                    count(reads, stream, totals, subject, summary, totals.truncatedAt), totals.truncatedAt);
         }
         SubjectRows gone = SubjectRows.backward(
-                reads, stream, subject, summary, totals.lowestStart(summary.firstBound), totals.cutAt - 1);
-        return summary.newest(summary.count - count(gone, summary.firstBound), totals.cutAt);
+                reads, stream, subject, summary, totals.lowestStart(summary.firstBound), totals.truncatedAt - 1);
+        return summary.newest(summary.count - count(gone, summary.firstBound), totals.truncatedAt);
     }
 
-    /** The summary as its row has it: perhaps {@link SubjectSummary#isStale stale}. */
+    /** The summary as stored, possibly {@link SubjectSummary#isStale stale}. */
     public static @Nullable SubjectSummary stored(Reads reads, int stream, Bytes subject) {
         Bytes value = reads.get(SUBJECTS, summaryKey(stream, subject));
         return value == null ? null : SubjectSummary.decode(value);
     }
 
-    /** The subject's first sequence at or after this one; 0 where there is none. */
+    /** The subject's first sequence at or after this one; 0 if there is none. */
     public static long next(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long from) {
         try (SubjectRows rows = SubjectRows.forward(reads, stream, totals, subject, summary, from)) {
             while (rows.next()) {
@@ -344,7 +362,7 @@ public final class SubjectIndex {
         }
     }
 
-    /** The subject's last sequence at or before this one; 0 where there is none. */
+    /** The subject's last sequence at or before this one; 0 if there is none. */
     public static long last(Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long upTo) {
         long[] last = {0};
         newest(reads, stream, totals, subject, summary, upTo, sequence -> {
@@ -355,10 +373,10 @@ public final class SubjectIndex {
     }
 
     private static long lowestRow(Totals totals, SubjectSummary summary) {
-        return Math.max(totals.cutAt, totals.lowestStart(summary.firstBound));
+        return Math.max(totals.truncatedAt, totals.lowestStart(summary.firstBound));
     }
 
-    /** Shows the subject's sequences at or before this one, descending, for as long as {@code goesOn} says. */
+    /** Visits the subject's sequences at or before {@code upTo}, descending, while {@code goesOn} returns true. */
     public static void newest(
             Reads reads,
             int stream,
@@ -367,7 +385,7 @@ public final class SubjectIndex {
             SubjectSummary summary,
             long upTo,
             LongPredicate goesOn) {
-        if (upTo < Math.max(summary.firstBound, totals.cutAt)) {
+        if (upTo < Math.max(summary.firstBound, totals.truncatedAt)) {
             return;
         }
         try (SubjectRows rows =
@@ -403,10 +421,10 @@ public final class SubjectIndex {
         return count;
     }
 
-    /** The first positions of the subject, ascending, at most {@code limit}; sizes unknown. */
-    public static List<Place> oldest(
+    /** The locations of up to {@code limit} of the subject's oldest messages, ascending, with unknown sizes. */
+    public static List<Location> oldest(
             Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long limit) {
-        List<Place> places = new ArrayList<>();
+        List<Location> places = new ArrayList<>();
         long from = summary.firstBound;
         try (SubjectRows rows = SubjectRows.forward(reads, stream, totals, subject, summary, from)) {
             while (places.size() < limit && rows.next()) {
@@ -414,14 +432,17 @@ public final class SubjectIndex {
                 for (int i = offsets.nextSetBit((int) Math.max(0, from - rows.block()));
                         i >= 0 && places.size() < limit;
                         i = offsets.nextSetBit(i + 1)) {
-                    places.add(new Place(rows.block() + i, rows.block(), SubjectSummary.UNKNOWN_SIZE));
+                    places.add(new Location(rows.block() + i, rows.block(), SubjectSummary.UNKNOWN_SIZE));
                 }
             }
         }
         return places;
     }
 
-    /** Whether finding the subjects that pass a filter means a walk over more than so many. Apply decides by it. */
+    /**
+     * Whether finding the subjects that match a filter requires scanning more than {@code subjects} of them. Apply
+     * depends on the result.
+     */
     public static boolean walksMoreThan(Reads reads, int stream, Totals totals, SubjectFilter filter, long subjects) {
         if (totals.subjects <= subjects || !(filter.isAll() || filter.hasWildcard())) {
             return false;

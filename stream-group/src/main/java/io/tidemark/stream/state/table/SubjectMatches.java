@@ -12,7 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A walk over the subjects that pass a filter, with their summaries, sorted as bytes. Starts before the first. Close it. */
+/**
+ * Iterates in byte order over the subjects that match a filter, with their summaries. Starts before the first. Must be
+ * closed.
+ */
 public final class SubjectMatches implements AutoCloseable {
     private final Reads reads;
     private final int stream;
@@ -25,7 +28,7 @@ public final class SubjectMatches implements AutoCloseable {
     private Bytes subject = Bytes.EMPTY;
     private @Nullable SubjectSummary summary;
 
-    /** @param from the subjects before it are left out */
+    /** @param from earlier subjects are skipped */
     public SubjectMatches(Reads reads, int stream, Totals totals, SubjectFilter filter, Bytes from) {
         this.reads = reads;
         this.stream = stream;
@@ -36,7 +39,7 @@ public final class SubjectMatches implements AutoCloseable {
             for (Subject each : filter.subjects()) {
                 Bytes name = Bytes.utf8(each.text());
                 SubjectSummary found = SubjectIndex.stored(reads, stream, name);
-                if (found != null && !found.isCutOff(totals)) {
+                if (found != null && !found.isTruncated(totals)) {
                     sorted.put(name, found);
                 }
             }
@@ -66,14 +69,14 @@ public final class SubjectMatches implements AutoCloseable {
                 return false;
             }
             if ((filter.isAll() || filter.matches(subject.utf8()))
-                    && (!totals.hasStaleSummaries || !stored().isCutOff(totals))) {
+                    && (!totals.hasStaleSummaries || !stored().isTruncated(totals))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Begins again, without another read. Only for a filter that names its subjects. */
+    /** Restarts the iteration without reading again. Only for a filter of literal subjects. */
     public void rewind() {
         if (cursor != null) {
             throw new IllegalStateException("a walk over rows has no way back");
@@ -85,7 +88,7 @@ public final class SubjectMatches implements AutoCloseable {
         return subject;
     }
 
-    /** The walk ends after so many subjects, whether they pass or not. */
+    /** Stops the scan after this many subjects, matching or not. */
     public void endAfter(long visits) {
         visitsLeft = visits;
     }
@@ -94,20 +97,23 @@ public final class SubjectMatches implements AutoCloseable {
         return visitsLeft;
     }
 
-    /** Whether {@link #endAfter} has ended it: {@link #subject} is the first one that wasn't looked at. */
+    /** Whether {@link #endAfter} stopped the scan. {@link #subject} is then the first subject not examined. */
     public boolean hasEndedEarly() {
         return visitsLeft < 0;
     }
 
-    /** The subject's newest message; never costs a look at its rows. */
-    public SubjectSummary.Place last() {
+    /** The subject's newest message. Never reads index rows. */
+    public SubjectSummary.Location last() {
         return stored().last;
     }
 
-    /** The summary for finding messages. Never costs a look at its rows, so behind a {@code PrefixTruncation} its count may be too high. */
+    /**
+     * A summary for locating messages. Never reads index rows, so the count may be too high after a {@code
+     * PrefixTruncation}.
+     */
     public SubjectSummary bounds() {
         SubjectSummary row = stored();
-        return row.isListed && row.isStale(totals) ? row.newest(row.count, totals.cutAt) : summary();
+        return row.isListed && row.isStale(totals) ? row.newest(row.count, totals.truncatedAt) : summary();
     }
 
     public SubjectSummary summary() {
@@ -135,7 +141,7 @@ public final class SubjectMatches implements AutoCloseable {
         }
     }
 
-    /** What all subjects that pass begin with. */
+    /** The prefix shared by all matching subjects. */
     static String commonPrefix(SubjectFilter filter) {
         if (filter.isAll()) {
             return "";

@@ -7,7 +7,7 @@ import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
-import io.tidemark.stream.state.table.SubjectSummary.Place;
+import io.tidemark.stream.state.table.SubjectSummary.Location;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks that hold one subject's messages, with their positions there: from its rows, or from its summary where that is
- * all there is. Starts before the first. Close it.
+ * Iterates over the blocks that hold one subject's messages, with the offsets in each block. Reads the index rows, or
+ * the summary if the subject has no rows. Starts before the first. Must be closed.
  */
 public final class SubjectRows implements AutoCloseable {
     private final @Nullable Cursor cursor;
@@ -33,13 +33,13 @@ public final class SubjectRows implements AutoCloseable {
         this.alone = alone.entrySet().iterator();
     }
 
-    /** From the row that may hold the sequence on. */
+    /** Iterates forward from the row that may contain the sequence. */
     public static SubjectRows forward(
             Reads reads, int stream, Totals totals, Bytes subject, SubjectSummary summary, long from) {
         if (!summary.isListed) {
             return new SubjectRows(null, 0, held(summary, from, Long.MAX_VALUE));
         }
-        long start = totals.cutAt;
+        long start = totals.truncatedAt;
         if (from > Math.max(1, start)) {
             try (SubjectRows before =
                     backward(reads, stream, subject, summary, Math.max(start, totals.lowestStart(from)), from)) {
@@ -64,10 +64,10 @@ public final class SubjectRows implements AutoCloseable {
         return new SubjectRows(rows, low.size(), new TreeMap<>());
     }
 
-    /** What a summary knows of messages between two sequences (inclusive), as rows would say it. */
+    /** The messages between two sequences (inclusive) that a summary lists, in the form of index rows. */
     static SortedMap<Long, BitSet> held(SubjectSummary summary, long from, long upTo) {
         SortedMap<Long, BitSet> rows = new TreeMap<>();
-        for (Place place : new Place[] {summary.first, summary.last}) {
+        for (Location place : new Location[] {summary.first, summary.last}) {
             if (place != null && place.sequence() >= from && place.sequence() <= upTo) {
                 rows.computeIfAbsent(place.block(), unused -> new BitSet())
                         .set((int) (place.sequence() - place.block()));
@@ -109,7 +109,7 @@ public final class SubjectRows implements AutoCloseable {
         }
         while (cursor.next()) {
             Bytes key = cursor.key();
-            // A subject that goes on behind a NUL has longer keys within the same range.
+            // A subject that extends this one with a NUL byte has longer keys in the same range.
             if (key.size() == keySize) {
                 block = blockOf(key);
                 return true;
@@ -122,7 +122,7 @@ public final class SubjectRows implements AutoCloseable {
         return block;
     }
 
-    /** The caller's own. */
+    /** The caller owns the returned set. */
     public BitSet offsets() {
         return cursor == null ? offsets : Offsets.decode(cursor.value());
     }

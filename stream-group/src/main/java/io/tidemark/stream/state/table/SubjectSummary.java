@@ -6,44 +6,44 @@ import io.tidemark.storage.BytesWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one subject without its messages. {@code last} is exact; {@code first} is null where only a lower bound
- * is known. One or two messages stand here alone; of more, {@link SubjectRows} tell where they are.
+ * One subject's message count and first and last message. {@code last} is exact; {@code first} is null if only a lower
+ * bound is known. Up to two messages are stored inline; with more, {@link SubjectRows} hold the locations.
  *
  * <pre>
- *   count | first bound, 0 where the messages stand here alone | last | first, where it is known and isn't the last
- *   a place: sequence | its position in the block | size
+ *   count | first bound, 0 if the messages are inline | last | first, if known and different from last
+ *   a place: sequence | offset in the block | size
  * </pre>
  */
 public final class SubjectSummary {
-    /** The size of a message isn't known: its block must be read. */
+    /** The message's size is unknown, so its block must be read. */
     public static final long UNKNOWN_SIZE = 0;
 
-    /** So many messages need no rows. */
+    /** Up to this many messages are stored inline, without index rows. */
     static final int MAX_ALONE = 2;
 
     public long count;
-    /** Whether there are rows of its messages. */
+    /** Whether the subject has index rows. */
     public boolean isListed;
-    /** No message of the subject lies below it. */
+    /** A lower bound of the subject's sequences. */
     public long firstBound;
 
-    public @Nullable Place first;
+    public @Nullable Location first;
 
-    public Place last;
+    public Location last;
 
-    SubjectSummary(Place only) {
+    SubjectSummary(Location only) {
         firstBound = only.sequence();
         first = only;
         last = only;
     }
 
     /**
-     * Where a message is.
+     * A message's location.
      *
-     * @param block the first sequence of its block
-     * @param size what it counts for the stream's bytes; {@link #UNKNOWN_SIZE}
+     * @param block the first sequence of the message's block
+     * @param size the message's contribution to the stream's byte count, or {@link #UNKNOWN_SIZE}
      */
-    public record Place(long sequence, long block, long size) {}
+    public record Location(long sequence, long block, long size) {}
 
     public static SubjectSummary decode(Bytes bytes) {
         BytesReader reader = new BytesReader(bytes);
@@ -55,22 +55,22 @@ public final class SubjectSummary {
         if (count > 1) {
             summary.first = reader.remaining() == 0 ? null : place(reader);
         }
-        Place first = summary.first;
+        Location first = summary.first;
         summary.firstBound = summary.isListed || first == null ? firstBound : first.sequence;
         return summary;
     }
 
-    /** Whether it may count messages that a {@code PrefixTruncation} has removed. */
+    /** Whether the count may include messages that a {@code PrefixTruncation} has removed. */
     public boolean isStale(Totals totals) {
-        return firstBound < totals.cutAt;
+        return firstBound < totals.truncatedAt;
     }
 
-    /** Whether a {@code PrefixTruncation} has removed all its messages. */
-    public boolean isCutOff(Totals totals) {
-        return last.sequence < totals.cutAt;
+    /** Whether a {@code PrefixTruncation} has removed all of the subject's messages. */
+    public boolean isTruncated(Totals totals) {
+        return last.sequence < totals.truncatedAt;
     }
 
-    /** The summary of the newest {@code left} messages, none of which lies below {@code bound}. */
+    /** The summary of the newest {@code left} messages, none of which is below {@code bound}. */
     SubjectSummary newest(long left, long bound) {
         SubjectSummary rest = new SubjectSummary(last);
         rest.count = left;
@@ -82,8 +82,8 @@ public final class SubjectSummary {
         return rest;
     }
 
-    /** Keeps one message only, which needs no row. */
-    void leave(Place only) {
+    /** Reduces the summary to one inline message. */
+    void leave(Location only) {
         first = only;
         last = only;
         firstBound = only.sequence;
@@ -93,19 +93,19 @@ public final class SubjectSummary {
     Bytes encode() {
         BytesWriter writer = new BytesWriter(48).varint(count).varint(isListed ? firstBound : 0);
         write(writer, last);
-        Place known = first;
+        Location known = first;
         if (known != null && count > 1) {
             write(writer, known);
         }
         return writer.toBytes();
     }
 
-    private static void write(BytesWriter writer, Place place) {
+    private static void write(BytesWriter writer, Location place) {
         writer.varint(place.sequence).varint(place.sequence - place.block).varint(place.size);
     }
 
-    private static Place place(BytesReader reader) {
+    private static Location place(BytesReader reader) {
         long sequence = reader.varint();
-        return new Place(sequence, sequence - reader.varint(), reader.varint());
+        return new Location(sequence, sequence - reader.varint(), reader.varint());
     }
 }

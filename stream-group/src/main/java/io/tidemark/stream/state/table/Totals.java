@@ -12,12 +12,13 @@ import io.tidemark.stream.model.subject.SubjectFilter;
 import java.util.List;
 
 /**
- * A stream in numbers, as its row holds them. Owned by the apply thread; others decode their own.
+ * A stream's counters and maintenance state, stored in one row. Owned by the apply thread; other threads decode their
+ * own copy.
  *
- * <p>{@code firstSequence} is the first live message's, or {@code lastSequence} + 1 where there is none.
+ * <p>{@code firstSequence} is the first live message's sequence, or {@code lastSequence} + 1 if the stream is empty.
  */
 public final class Totals {
-    /** Version 3 is written where version 2 isn't enough. */
+    /** Version 3 is written only if version 2 is not sufficient. */
     private static final int VERSION = 3;
 
     /** For {@link #checkedTo}: no two blocks overlap. */
@@ -37,41 +38,48 @@ public final class Totals {
     public long lastTimeNanos;
     public long subjects;
     public long metaRevision;
-    /** Messages stored at or before this are still to be removed; 0 where none are. */
+    /** Messages stored at or before this time still have to be expired; 0 if none. */
     public long expireAtNanos;
-    /** Purged when it had held nothing: from then on it says where it begins. */
+    /** Set by a full purge. From then on the stream reports its first sequence even if it never held a message. */
     public boolean emptied;
-    /** Blocks that start at {@link #measuredFrom} or later have at most so many messages. */
+    /** The highest message count of any block that starts at or after {@link #measuredFrom}. */
     long longestBlock = 1;
 
     public long measuredFrom = 1;
-    /** There may be messages whose subjects the config doesn't name any more. */
+    /** Whether some stored messages may have subjects that the config does not list. */
     public boolean holdsOthers;
-    /** What removed messages still take, since they stand in blocks with others. */
+    /** The space used by removed messages that share a block with live ones. */
     public long deadBytes;
-    /** How much of that the last walk through all blocks had to leave. */
+    /** The dead bytes that the last compaction pass could not reclaim. */
     public long keptDeadBytes;
-    /** How many small blocks were written since the last walk. */
+    /** The number of small blocks written since the last compaction pass. */
     public long smallBlocks;
-    /** The walk through the blocks that are worth rewriting has come so far, and ends there; 0 where there is none. */
+    /** The next and last sequence of the current compaction pass. {@code compactFrom} is 0 if no pass is running. */
     public long compactFrom;
 
     public long compactTo;
-    /** Up to here small neighbours are merged. */
+    /** Small adjacent blocks are merged up to this sequence. */
     public long mergedTo;
-    /** Blocks that start below it are known to enclose no other one. */
+    /** Blocks that start below this sequence are known not to enclose another block. */
     public long checkedTo;
-    /** All blocks below it went at once, see {@code PrefixTruncation}: what the subjects' index still says of them doesn't count. */
-    public long cutAt;
+    /**
+     * A {@code PrefixTruncation} deleted all blocks below this sequence. Subject index entries for them are ignored.
+     */
+    public long truncatedAt;
     /** {@code IndexSweep} has yet to correct some subjects' summaries. */
     public boolean hasStaleSummaries;
-    /** There may be {@code PendingDeletes} messages. */
+    /** Whether there may be {@code PendingDeletes}. */
     public boolean holdsPendingDeletes;
-    /** Whether {@link #holdsPendingDeletes} is kept: entries up to format 5 leave removals unfinished without setting it. */
+    /**
+     * Whether {@link #holdsPendingDeletes} is reliable. Entries up to format 5 leave removals unfinished without
+     * setting that flag.
+     */
     public boolean knowsPendingDeletes;
-    /** {@code IndexSweep} has yet to repair subjects' lower bounds, which builds up to format 5 could leave too high. */
+    /**
+     * {@code IndexSweep} has yet to repair subjects' lower bounds, which builds up to format 5 could leave too high.
+     */
     public boolean hasWrongBounds;
-    /** The message id of the last message stored; empty where it had none. */
+    /** The message ID of the last stored message; empty if that message had none. */
     public Bytes lastMessageId = Bytes.EMPTY;
 
     public static Totals read(Reads reads, int stream) {
@@ -115,15 +123,15 @@ public final class Totals {
         }
         if (version >= 3) {
             totals.checkedTo = reader.varint();
-            totals.cutAt = reader.varint();
+            totals.truncatedAt = reader.varint();
         }
         totals.lastMessageId = reader.rest();
         return totals;
     }
 
     /**
-     * Takes over a stream of format 1 once more, before its blocks are first merged. Each replica has done so where it stood at the
-     * upgrade; from one entry on, all merge the same blocks.
+     * Repeats the upgrade of a format 1 stream before its blocks are first merged. Each replica upgraded at its own log
+     * position; repeating the upgrade at one entry makes all replicas merge the same blocks.
      */
     public void alignUpgrade() {
         if (measuredFrom > 1 && mergedTo == 0 && checkedTo == 0 && compactFrom > 0 && messages > 0) {
@@ -131,7 +139,7 @@ public final class Totals {
         }
     }
 
-    /** Nothing is known of the blocks that are there: all are to be walked through. */
+    /** Treats the existing blocks as unmeasured and schedules a compaction pass over all of them. */
     private void beginMeasuring() {
         measuredFrom = lastSequence + 1;
         longestBlock = 1;
@@ -144,7 +152,7 @@ public final class Totals {
 
     public void write(WriteBatch batch, int stream) {
         holdsOthers &= messages > 0;
-        boolean isPlain = checkedTo == 0 && cutAt == 0;
+        boolean isPlain = checkedTo == 0 && truncatedAt == 0;
         BytesWriter row = new BytesWriter(96)
                 .u8(isPlain ? 2 : VERSION)
                 .varint(messages)
@@ -170,24 +178,24 @@ public final class Totals {
                 .varint(compactTo)
                 .varint(mergedTo);
         if (!isPlain) {
-            row.varint(checkedTo).varint(cutAt);
+            row.varint(checkedTo).varint(truncatedAt);
         }
         Bytes value = row.bytes(lastMessageId).toBytes();
         batch.put(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.TOTALS_ROW), value);
     }
 
-    /** A block that holds the sequence doesn't start before this. What is deleted below it needn't be walked over. */
+    /** The lowest possible start of a block that contains the sequence. Lets scans skip the deleted rows below. */
     long lowestStart(long sequence) {
         return sequence < measuredFrom ? 0 : Math.max(0, sequence - longestBlock + 1);
     }
 
-    /** True where whatever the stream holds passes the filter. */
+    /** Whether the filter matches every stored message. */
     public boolean isEverything(SubjectFilter filter, StreamConfig config) {
         boolean holdsItsOwn = !holdsOthers && config.features().transform() == null;
         return filter.isAll() || holdsItsOwn && covers(filter, config.subjects());
     }
 
-    /** Notes that the stream's subjects change, or what they become. */
+    /** Accounts for a change of the stream's subjects or subject transform. */
     public void renamed(StreamConfig before, StreamConfig after) {
         holdsOthers |= before.features().transform() != null
                 || after.subjects().isEmpty()
@@ -198,7 +206,9 @@ public final class Totals {
         return !others.isEmpty() && others.stream().map(Subject::new).allMatch(filter::covers);
     }
 
-    /** Builds up to format 5 merged small blocks around a large one, so that the new block enclosed it. */
+    /**
+     * Builds up to format 5 could merge small blocks on both sides of a large one, so that the new block enclosed it.
+     */
     public boolean mayOverlap() {
         return (mergedTo > 0 || compactFrom > 0) && checkedTo != ALL_CHECKED;
     }

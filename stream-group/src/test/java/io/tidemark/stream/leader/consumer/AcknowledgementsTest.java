@@ -41,7 +41,7 @@ final class AcknowledgementsTest {
                 pending, settlements, scope, config, new ClientMessages(scope.outbox(), scope.account(), "S", config));
     }
 
-    /** A message that a client has, and may ack until the time 1000. */
+    /** A delivered message whose ack wait expires at time 1000. */
     private Entry delivered(long sequence) {
         Entry entry = pending.begin(sequence);
         entry.count = 1;
@@ -75,7 +75,7 @@ final class AcknowledgementsTest {
     }
 
     @Test
-    void anAckOfAllSettlesWhatCameBefore() {
+    void ackAllSettlesTheEarlierMessages() {
         Acknowledgements acks = acks(AckPolicy.ALL);
         delivered(1);
         Entry acked = delivered(2);

@@ -24,12 +24,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A consumer that is lent to a follower, whose replica is the leader's own store here. */
+/** Tests leasing a consumer to a follower. The leader's own store stands in for the follower's replica. */
 final class ConsumerLeasesTest {
     private static final int MESSAGES = 20_000;
     private static final int BATCH = 100;
 
-    /** So many pulls it takes until a loan is offered. */
+    /** The number of pulls after which a lease is offered. */
     private static final int FIRST_PULLS = 5;
 
     private static final ConsumerConfig ORDERED =
@@ -52,7 +52,7 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void aClientCannotTellWhoHasServedIt() {
+    void aClientCannotTellWhichNodeServedIt() {
         for (ConsumerConfig config : List.of(
                 ORDERED,
                 TestConfigs.pull("c").ordered().filter("s.b").headersOnly().build())) {
@@ -60,7 +60,7 @@ final class ConsumerLeasesTest {
             alone.pull("c", "inbox", MESSAGES + 1);
             stream = filled(Retention.LIMITS, config);
 
-            serve(borrow(), 30);
+            serve(acquireLease(), 30);
             stream.pull("c", "inbox", MESSAGES);
 
             assertThat(stream.outbox.take()).isEqualTo(alone.outbox.take());
@@ -69,8 +69,8 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void theLeaderServesNobodyMeanwhileAndThenLendsNoMoreForAWhile() {
-        Leased leased = borrow();
+    void otherPullsWaitDuringALeaseAndDelayTheNextLease() {
+        Leased leased = acquireLease();
         stream.outbox.take();
 
         stream.pull("c", "other", BATCH);
@@ -84,7 +84,7 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void pullsThatCameBeforeTheQuestionAreServedBeforeTheLease() {
+    void pullsThatPrecedeTheLeaseRequestAreServedFirst() {
         isOfferedAfterPulls();
         List<StreamResponse> answers = new ArrayList<>();
 
@@ -98,14 +98,14 @@ final class ConsumerLeasesTest {
 
     @Test
     void aLeaseThatIsNotGivenBackSkipsNothing() {
-        Leased leased = borrow();
+        Leased leased = acquireLease();
         try (LeasedConsumer lost = reading(leased, stream.group.localView())) {
             lost.serve("inbox", pullOf(BATCH));
             stream.outbox.take();
             stream.pull("c", "other", 1);
 
             stream.pass(SECOND);
-            stream.tell(leader -> leader.leases().takeBack(lost.giveBack(), stream.nowNanos));
+            stream.tell(leader -> leader.leases().takeBack(lost.returnLease(), stream.nowNanos));
             stream.pull("c", "other", 1);
         }
 
@@ -113,10 +113,11 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void aLeaderThatRetiresRecordsWhatTheBorrowerHasDelivered() {
-        Leased leased = borrow();
+    void aLeaderThatStepsDownRecordsTheLeaseholdersDeliveries() {
+        Leased leased = acquireLease();
         AtomicBoolean retired = new AtomicBoolean();
-        stream.tell(leader -> leader.retire(StepDownReason.HAND_OVER, stream.nowNanos, () -> retired.set(true)));
+        stream.tell(
+                leader -> leader.prepareStepDown(StepDownReason.HAND_OVER, stream.nowNanos, () -> retired.set(true)));
         assertThat(retired).isFalse();
 
         serve(leased, 2);
@@ -130,8 +131,8 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void whoWaitsForLeasesWaitsForThoseOfItsConsumersUntilTheLeaderEnds() {
-        borrow();
+    void aWaitForLeasesCoversOnlyTheNamedConsumersAndCompletesWhenTheLeaderStops() {
+        acquireLease();
         List<String> done = new ArrayList<>();
 
         for (String name : List.of("c", "another")) {
@@ -144,8 +145,8 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void aResetCountsAndNotWhatWasDeliveredBeforeIt() {
-        Leased leased = borrow();
+    void aResetOverridesTheLeaseholdersPosition() {
+        Leased leased = acquireLease();
 
         stream.operate(new FrameOperation.ResetConsumer("c", 7));
         stream.settle();
@@ -162,7 +163,7 @@ final class ConsumerLeasesTest {
         stream.operate(new FrameOperation.Delete(510, FrameOperation.Erase.UNLINK));
         stream.settle();
 
-        try (LeasedConsumer borrowed = reading(borrow(), behind)) {
+        try (LeasedConsumer borrowed = reading(acquireLease(), behind)) {
             borrowed.serve("inbox", pullOf(BATCH));
 
             assertThat(borrowed.delivered()).isZero();
@@ -170,8 +171,8 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void aPullEndsWithTheLeasesTime() {
-        try (LeasedConsumer borrowed = reading(borrow(), stream.group.localView())) {
+    void servingAPullStopsWhenTheLeaseExpires() {
+        try (LeasedConsumer borrowed = reading(acquireLease(), stream.group.localView())) {
             isOver = true;
             borrowed.serve("inbox", pullOf(5000));
 
@@ -180,11 +181,11 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void whatIsPendingStaysRightWhereMessagesGoBeforeOrDuringALease() {
+    void thePendingCountStaysCorrectIfMessagesAreRemovedBeforeOrDuringALease() {
         isOfferedAfterPulls();
         stream.operate(new FrameOperation.Delete(MESSAGES, FrameOperation.Erase.UNLINK));
         stream.settle();
-        Leased leased = borrow();
+        Leased leased = acquireLease();
         assertThat(leased.pending()).isEqualTo(MESSAGES - leased.from());
 
         try (LeasedConsumer borrowed = reading(leased, stream.group.localView())) {
@@ -192,19 +193,20 @@ final class ConsumerLeasesTest {
             stream.settle();
             assertThat(stream.status("c").numPending()).isEqualTo(leased.pending() - 1);
             borrowed.serve("inbox", pullOf(BATCH));
-            stream.tell(leader -> leader.leases().takeBack(borrowed.giveBack(), stream.nowNanos));
+            stream.tell(leader -> leader.leases().takeBack(borrowed.returnLease(), stream.nowNanos));
         }
 
         assertThat(stream.status("c").numPending()).isEqualTo(leased.pending() - BATCH);
     }
 
     @Test
-    void whatIsNotPlainIsLeftToTheLeader() {
+    void complexPullsAreLeftToTheLeader() {
         stream.outbox.away.add("away");
-        try (LeasedConsumer borrowed = reading(borrow(), stream.group.localView())) {
+        try (LeasedConsumer borrowed = reading(acquireLease(), stream.group.localView())) {
             borrowed.serve("away", pullOf(BATCH));
-            borrowed.serve("inbox", new PullSpec(BATCH, 0, false, 1000, 0, StreamRequest.Claim.NONE, ""));
-            borrowed.serve("inbox", new PullSpec(BATCH, SECOND, false, 0, SECOND, StreamRequest.Claim.NONE, ""));
+            borrowed.serve("inbox", new PullSpec(BATCH, 0, false, 1000, 0, StreamRequest.PriorityFields.NONE, ""));
+            borrowed.serve(
+                    "inbox", new PullSpec(BATCH, SECOND, false, 0, SECOND, StreamRequest.PriorityFields.NONE, ""));
             assertThat(borrowed.delivered()).isZero();
 
             IntStream.range(0, MESSAGES / BATCH).forEach(pull -> borrowed.serve("inbox", pullOf(BATCH)));
@@ -215,7 +217,7 @@ final class ConsumerLeasesTest {
     }
 
     @Test
-    void onlyOrderedConsumersOfQuickReadersWhoAreFarBehindAreOffered() {
+    void onlyOrderedConsumersWithFastClientsAndALargeBacklogAreOffered() {
         for (int i = 0; i < 2 * FIRST_PULLS; i++) {
             stream.pass(SECOND / 10);
             stream.pull("c", "inbox", BATCH);
@@ -239,7 +241,7 @@ final class ConsumerLeasesTest {
         return stream.leader().leases().isOffered("c");
     }
 
-    private Leased borrow() {
+    private Leased acquireLease() {
         assertThat(isOfferedAfterPulls()).isTrue();
         List<StreamResponse> answers = new ArrayList<>();
         stream.tell(leader -> leader.leases().lease("c", stream.nowNanos, answers::add));
@@ -252,14 +254,14 @@ final class ConsumerLeasesTest {
         return borrowed;
     }
 
-    /** Serves so many pulls, and gives the loan back. */
+    /** Serves this many pulls and returns the lease. */
     private void serve(Leased leased, int pulls) {
         try (LeasedConsumer borrowed = reading(leased, stream.group.localView())) {
             for (int i = 0; i < pulls; i++) {
                 borrowed.serve("inbox", pullOf(BATCH));
             }
             assertThat(borrowed.delivered()).isEqualTo((long) pulls * BATCH);
-            stream.tell(leader -> leader.leases().takeBack(borrowed.giveBack(), stream.nowNanos));
+            stream.tell(leader -> leader.leases().takeBack(borrowed.returnLease(), stream.nowNanos));
         }
     }
 }

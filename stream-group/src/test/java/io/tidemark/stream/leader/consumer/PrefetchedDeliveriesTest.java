@@ -19,13 +19,13 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where one pull follows another, the next deliveries are in the log before they are asked for. */
+/** With back-to-back pulls, the next deliveries are recorded in the log before they are requested. */
 final class PrefetchedDeliveriesTest {
     private static final long MILLISECOND = SECOND / 1000;
 
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
-    /** Three pulls, one after the other, get the first six of twelve messages. */
+    /** Three consecutive pulls get the first six of twelve messages. */
     private void pullThrice(TestConfigs.Draft consumer) {
         stream.consumer(consumer.build());
         stream.publish("s.1", "s.2", "s.3", "s.4", "s.5", "s.6", "s.7", "s.8", "s.9", "s.10", "s.11", "s.12");
@@ -56,7 +56,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void whatNobodyAsksForIsWithdrawn() {
+    void unrequestedDeliveriesAreWithdrawn() {
         pullThrice(pull("c"));
         stream.pass(50 * MILLISECOND);
 
@@ -70,9 +70,9 @@ final class PrefetchedDeliveriesTest {
         assertThat(stream.outbox.take()).extracting(sent -> sent.token(6)).containsExactly("7", "8");
     }
 
-    /** Finding and counting them anew would be a walk over all subjects. */
+    /** Finding and counting them again would scan all subjects. */
     @Test
-    void whatWasWithdrawnIsNotLookedForAgain() {
+    void withdrawnMessagesAreNotSearchedForAgain() {
         pullThrice(pull("c").filter("s.*"));
         int views = stream.views;
 
@@ -86,9 +86,9 @@ final class PrefetchedDeliveriesTest {
                 .containsExactly("7 5", "8 4", "9 3", "10 2", "11 1", "12 0");
     }
 
-    /** The next leader can't know that nobody got them. */
+    /** The next leader can't know that they were never sent. */
     @Test
-    void theyCountAsDeliveredIfTheLeaderDies() {
+    void prefetchedMessagesCountAsDeliveredIfTheLeaderCrashes() {
         pullThrice(pull("c"));
         for (long sequence = 1; sequence <= 6; sequence++) {
             stream.ack("c", AckKind.ACK, sequence);
@@ -107,9 +107,9 @@ final class PrefetchedDeliveriesTest {
         assertThat(stream.taken()).containsExactly("inbox: s.7#7 x2", "inbox: s.8#8 x2");
     }
 
-    /** Another leader may have given them to somebody else by now, and answered the acks. */
+    /** Another leader may have delivered them to another client by now, and confirmed the acks. */
     @Test
-    void aPausedLeaderDoesNotGiveThemOut() {
+    void aPausedLeaderDoesNotSendPrefetchedMessages() {
         pullThrice(pull("c"));
 
         stream.nowNanos += 16 * SECOND;
@@ -121,7 +121,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void whatIsToBeRedeliveredComesFirst() {
+    void redeliveriesComeFirst() {
         pullThrice(pull("c"));
         stream.ack("c", AckKind.NAK, 2);
         stream.settle();
@@ -133,7 +133,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void otherSubjectsAreDesiredFromNowOn() {
+    void aFilterChangeTakesEffectAtOnce() {
         pullThrice(pull("c"));
 
         stream.consumer(pull("c").filter("s.9", "s.10").build());
@@ -144,7 +144,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void aPurgeTakesThemAlong() {
+    void aPurgeRemovesPrefetchedMessages() {
         pullThrice(pull("c"));
         stream.operate(new FrameOperation.Purge("", 0, 0));
         stream.settle();
@@ -157,9 +157,9 @@ final class PrefetchedDeliveriesTest {
         assertThat(stream.status("c").numPending()).isZero();
     }
 
-    /** A message that nobody got would be given up, or be settled by the ack of a later one. */
+    /** A message that was never sent would be given up on, or be settled by the ack of a later one. */
     @Test
-    void whereAnAttemptMustNotBeLostTheyAreRecordedForSomebody() {
+    void nothingIsPrefetchedIfADeliveryAttemptMustNotBeLost() {
         pullThrice(pull("c").maxDeliver(1));
         stream.pull("c", "inbox", 2);
         assertThat(stream.taken()).isEmpty();
@@ -178,7 +178,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void largeMessagesAreNotKeptForAPull() {
+    void largeMessagesAreNotPrefetched() {
         stream.consumer(pull("c").build());
         for (int i = 0; i < 4; i++) {
             Bytes payload = Bytes.wrap(new byte[20_000]);
@@ -219,7 +219,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void aPullIsServedAlthoughEachPreparedMessageGoesBeforeItIsRecorded() {
+    void aPullIsServedAlthoughEachPrefetchedMessageIsRemovedBeforeItIsRecorded() {
         holdAtMost(1);
         for (int round = 0; round < 10; round++) {
             stream.pull("c", "inbox", 1);
@@ -232,7 +232,7 @@ final class PrefetchedDeliveriesTest {
     }
 
     @Test
-    void nothingIsPreparedForASlowWorker() {
+    void nothingIsPrefetchedForASlowWorker() {
         holdAtMost(100);
         for (int round = 0; round < 5; round++) {
             stream.pull("c", "inbox", 2);

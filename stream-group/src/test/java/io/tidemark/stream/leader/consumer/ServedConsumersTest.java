@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What happens to a message is the business of those who want it, however many consumers there are. */
+/** A message event involves only the consumers that it affects, however many consumers there are. */
 final class ServedConsumersTest {
     private static final int CONSUMERS = 200;
 
@@ -80,7 +80,7 @@ final class ServedConsumersTest {
     }
 
     @Test
-    void aMessageConcernsThoseWhoWaitAndWhoseFilterTakesIt() {
+    void aMessageWakesOnlyWaitingConsumersWithAMatchingFilter() {
         MessageBlock block = new MessageBlock.Builder(64)
                 .add(Bytes.utf8("s.7"), Bytes.EMPTY, Bytes.EMPTY)
                 .add(Bytes.utf8("s.8"), Bytes.EMPTY, Bytes.EMPTY)
@@ -93,7 +93,7 @@ final class ServedConsumersTest {
     }
 
     @Test
-    void aRemovalConcernsThoseWhoWaitForAcks() {
+    void aRemovalAffectsOnlyConsumersWithPendingAcks() {
         assertThat(consumers.attentive()).isEmpty();
 
         consumers.removed(new MessagesRemoved(LeaderHarness.STREAM, Cause.LIMITS, List.of(new SequenceRange(1, 1))));

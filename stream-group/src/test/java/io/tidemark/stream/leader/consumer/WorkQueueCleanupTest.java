@@ -12,13 +12,15 @@ import io.tidemark.stream.model.config.StreamConfig.Retention;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
-/** A work queue's jobs that were kept only for a copy go with it, and no others. */
+/**
+ * Work queue messages that were retained only for a mirror or source are removed with its consumer; all others stay.
+ */
 final class WorkQueueCleanupTest {
     private final LeaderHarness queue =
             new LeaderHarness(TestConfigs.stream(Retention.WORK_QUEUE)).consumer(copy("copy"));
 
     @Test
-    void whatIsAckedGoesAndWhatIsOpenStays() {
+    void ackedMessagesAreRemovedAndUnackedOnesStay() {
         queue.consumer(TestConfigs.pull("worker")
                 .filter("s.a")
                 .maxDeliver(1)
@@ -42,7 +44,7 @@ final class WorkQueueCleanupTest {
     }
 
     @Test
-    void whatAnotherCopyLacksStaysUntilThatGoes() {
+    void messagesThatAnotherSourcingConsumerNeedsStayUntilItIsRemoved() {
         queue.consumer(copy("other")).consumer(TestConfigs.pull("worker").build());
         queue.publish("s.a");
         finish(1);
@@ -55,7 +57,7 @@ final class WorkQueueCleanupTest {
     }
 
     @Test
-    void whatANarrowerFilterHasSkippedStays() {
+    void messagesSkippedByANarrowerFilterStay() {
         queue.consumer(TestConfigs.pull("worker").filter("s.a").build());
         queue.publish("s.b", "s.a");
         finish(2);
@@ -69,7 +71,7 @@ final class WorkQueueCleanupTest {
     }
 
     @Test
-    void whatAResetHasSkippedStays() {
+    void messagesSkippedByAResetStay() {
         queue.consumer(TestConfigs.pull("worker").build());
         queue.publish("s.a", "s.a");
         queue.operate(new FrameOperation.ResetConsumer("worker", 2));
@@ -88,7 +90,7 @@ final class WorkQueueCleanupTest {
         queue.settle();
     }
 
-    /** One that takes a single message, and never says that it has it. */
+    /** A sourcing consumer that takes a single message and never confirms it. */
     private static ConsumerConfig copy(String name) {
         return TestConfigs.push(name, "to." + name)
                 .acks(AckPolicy.FLOW_CONTROL)

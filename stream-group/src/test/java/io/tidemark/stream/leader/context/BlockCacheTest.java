@@ -12,7 +12,7 @@ final class BlockCacheTest {
     private final BlockCache cache = new BlockCache(10 * BLOCK_BYTES);
 
     @Test
-    void manyStreamsHoldNoMoreThanTheNodeHasForAll() {
+    void allStreamsShareTheNodesLimit() {
         for (int i = 0; i < 1000; i++) {
             cache.hold(block());
 
@@ -21,7 +21,7 @@ final class BlockCacheTest {
     }
 
     @Test
-    void whatWasUsedLongestAgoGoesFirst() {
+    void theLeastRecentlyUsedBlockIsEvictedFirst() {
         BlockCache.Held first = cache.hold(block());
         BlockCache.Held second = cache.hold(block());
         for (int i = 0; i < 8; i++) {
@@ -45,7 +45,7 @@ final class BlockCacheTest {
     }
 
     @Test
-    void whatIsReleasedGivesItsRoomBack() {
+    void aReleasedBlockFreesItsSpace() {
         BlockCache.Held held = cache.hold(block());
 
         cache.release(held);
@@ -55,7 +55,7 @@ final class BlockCacheTest {
     }
 
     @Test
-    void whatWasReadIsReadAgainOnlyOnceItWasWrittenAnewOrDropped() {
+    void aBlockIsReadAgainOnlyAfterItWasRewrittenOrEvicted() {
         MessageBlock old = block();
         MessageBlock erased = block();
 

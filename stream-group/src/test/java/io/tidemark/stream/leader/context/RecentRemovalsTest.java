@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecentRemovalsTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void itKnowsTheHighestSinceAnyMoment(long seed) {
+    void theHighestSequenceRemovedSinceAnyPointIsKnown(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         RecentRemovals removals = new RecentRemovals();
         List<Long> all = new ArrayList<>();
@@ -29,7 +29,7 @@ final class RecentRemovalsTest {
     }
 
     @Test
-    void whatIsOldIsNeverForgottenButMayCountForLater() {
+    void oldRemovalsAreNeverForgottenButMayBeReportedAsNewer() {
         RecentRemovals removals = new RecentRemovals();
         for (int i = 1000; i > 0; i--) {
             removals.add(i, i);

@@ -28,9 +28,9 @@ final class StreamBlocksTest {
     private final LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.LIMITS));
     private long readBytes;
 
-    /** As redeliveries and last values find them: one by one, each in a run of its own. */
+    /** Reads as redeliveries and last-value lookups do: one message at a time, each in its own run. */
     @Test
-    void aBlockIsReadOnceForAllThatIsTakenOfIt() {
+    void aBlockIsReadOnceForAllItsMessages() {
         stream.publish(Collections.nCopies(MESSAGES, "s.x").toArray(String[]::new));
         StreamBlocks blocks = new StreamBlocks(new BlockCache(1 << 20), MESSAGES);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.StreamRequest.Claim;
+import io.tidemark.stream.command.StreamRequest.PriorityFields;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.leader.LeaderHarness;
 import io.tidemark.stream.leader.RecordingOutbox.Sent;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Clients can't tell messages that left in runs from those that left one by one. */
+/** Clients can't distinguish messages sent in runs from messages sent one by one. */
 final class DeliveryRunTest {
     private static final int STEPS = 150;
     private static final Bytes HEADERS = Bytes.utf8("NATS/1.0\r\nA: b\r\n\r\n");
@@ -62,7 +62,7 @@ final class DeliveryRunTest {
         assertThat(stream.outbox.take()).extracting(Sent::to).containsExactly("one", "two", "one", "two");
     }
 
-    /** Publishes, deletes and pulls at random, the same each time. */
+    /** A random but repeatable sequence of publishes, deletes and pulls. */
     private static final class Story {
         private final LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.LIMITS));
         private final Random random = new Random(1);
@@ -102,7 +102,9 @@ final class DeliveryRunTest {
             if (pulls) {
                 int maxBytes = random.nextInt(3) == 0 ? random.nextInt(60_000) : 0;
                 stream.pull(
-                        "c", "in", new PullSpec(random.nextInt(400), SECOND / 20, false, maxBytes, 0, Claim.NONE, ""));
+                        "c",
+                        "in",
+                        new PullSpec(random.nextInt(400), SECOND / 20, false, maxBytes, 0, PriorityFields.NONE, ""));
             } else if (!unanswered.isEmpty()) {
                 stream.answer("c", unanswered.remove(0), 0, 0);
             }

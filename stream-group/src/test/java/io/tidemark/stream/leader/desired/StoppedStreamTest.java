@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A consumer is wanted, and the log refuses it: an entry before couldn't be applied. */
+/** Tests a halted stream: an earlier entry couldn't be applied, so the log rejects a desired consumer. */
 final class StoppedStreamTest {
     private static final long OF_THE_CONSUMER = 3;
 
@@ -27,7 +27,7 @@ final class StoppedStreamTest {
     }
 
     @Test
-    void pullsAndInfosAreTurnedAwayAfterAWhileAndDoNotGoOnLater() {
+    void pullsAndInfoRequestsTimeOutAndAreNotResumedLater() {
         stream.leader().whenServed("coming", this::resume, this::turnAway);
         stream.leader().whenApplied(OF_THE_CONSUMER, this::resume, this::turnAway);
 
@@ -54,7 +54,7 @@ final class StoppedStreamTest {
     }
 
     @Test
-    void whatWaitsForANewLeaderToBeReadyIsTurnedAwayToo() {
+    void requestsThatWaitForANewLeaderToBeReadyTimeOutToo() {
         stream.changeLeader();
         stream.settle();
         stream.leader().whenReady(this::resume, this::turnAway);
@@ -65,7 +65,7 @@ final class StoppedStreamTest {
     }
 
     @Test
-    void oneTooManyIsTurnedAwayAtOnceAndTheOthersGoOnWithTheStream() {
+    void aRequestOverTheLimitIsRejectedAtOnceAndTheOthersResumeWithTheStream() {
         for (int i = 0; i <= MAX_WAITING; i++) {
             stream.leader().whenServed("coming", this::resume, this::turnAway);
         }
@@ -78,7 +78,7 @@ final class StoppedStreamTest {
     }
 
     @Test
-    void theConsumerIsProposedEverMoreSeldomAndAtOnceBehindAnEdit() {
+    void theConsumerIsProposedWithBackoffAndAtOnceAfterAnEdit() {
         long before = stream.group.status().appliedIndex();
         for (int tenth = 0; tenth < 600; tenth++) {
             stream.pass(LeaderHarness.SECOND / 10);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class SourceFetcherTest {
     private static final StreamConfig PLAIN = TestConfigs.stream(Retention.LIMITS);
 
-    /** A stream that others copy; a page holds two messages. Who asks for more than there is waits for the next one. */
+    /** A fake origin stream with two messages per page. A read past the end waits for the next message. */
     private static final class OtherStream implements SourceReader {
         private final List<StoredMessage> messages = new ArrayList<>();
         private String id = "first";
@@ -126,7 +126,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void everyLeaderGoesOnBehindWhatIsStored() {
+    void everyLeaderResumesAfterTheStoredMessages() {
         OtherStream origin = new OtherStream();
         for (int i = 1; i <= 9; i++) {
             origin.hold(i, "a." + i % 2, "");
@@ -147,7 +147,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void nothingIsLeftOutWhereTheSourcesChangeWhileAPageIsOnItsWay() {
+    void nothingIsSkippedIfTheSourcesChangeWhileAPageIsInFlight() {
         OtherStream origin = new OtherStream().hold(1, "a", "");
         LeaderHarness stream = new LeaderHarness(PLAIN.withOrigins(new StreamOrigins(null, List.of(source(0, "a")))));
         int[] published = {1};
@@ -156,7 +156,7 @@ class SourceFetcherTest {
             if (origin.messages.size() < published[0]) {
                 origin.hold(origin.messages.size() + 1, "a", "");
             }
-            stream.group.applyNext(1); // the page waits behind the change
+            stream.group.applyNext(1); // the page is queued after the change
         });
         stream.pass(SECOND);
 
@@ -172,7 +172,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void aSourceSaysWhereAMessageComesFrom() {
+    void aSourcedMessageNamesItsOrigin() {
         OtherStream origin = new OtherStream()
                 .hold(5, "a.1", "NATS/1.0\r\nX: y\r\nNats-Expected-Stream: O\r\n\r\n")
                 .hold(6, "c", "");
@@ -184,7 +184,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void anOriginThatWasMadeAnewIsCopiedFromItsBeginning() {
+    void aRecreatedOriginIsCopiedFromItsBeginning() {
         OtherStream origin = new OtherStream().hold(1, "a", "").hold(2, "a", "").hold(3, "a", "");
         LeaderHarness stream = copying(new StreamOrigins(null, List.of(source(0, ""))), origin);
 
@@ -220,7 +220,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void whatAnOriginStoresBehindAnOlderBackupIsCopied() {
+    void newMessagesOfAnOriginRestoredFromAnOlderBackupAreCopied() {
         OtherStream origin = new OtherStream().hold(1, "a", "").hold(2, "a", "").hold(3, "a", "");
         LeaderHarness stream = copying(new StreamOrigins(null, List.of(source(0, ""))), origin);
 
@@ -283,7 +283,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void nothingIsReadWhereNothingIsNew() {
+    void anIdleOriginIsNotPolled() {
         OtherStream origin = new OtherStream().hold(1, "a", "");
         LeaderHarness stream = copying(new StreamOrigins(source(0, ""), List.of()), origin);
         int before = origin.reads;
@@ -297,7 +297,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void nothingIsTakenFromAnOriginThatIsNoneAnyMore() {
+    void nothingIsCopiedFromARemovedSource() {
         OtherStream origin = new OtherStream().hold(1, "a", "");
         LeaderHarness mirror = copying(new StreamOrigins(source(0, ""), List.of()), origin);
         LeaderHarness target = copying(new StreamOrigins(null, List.of(source(0, ""))), origin);
@@ -314,7 +314,7 @@ class SourceFetcherTest {
     }
 
     @Test
-    void anOriginThatIsAwayIsAskedAgain() {
+    void anUnavailableOriginIsRetried() {
         OtherStream origin = new OtherStream().hold(1, "a", "");
         origin.isGone = true;
         LeaderHarness stream = copying(new StreamOrigins(source(0, ""), List.of()), origin);

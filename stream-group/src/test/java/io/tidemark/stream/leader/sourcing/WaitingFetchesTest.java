@@ -24,7 +24,7 @@ class WaitingFetchesTest {
     }
 
     @Test
-    void onlyWhoWantsAMessageHearsOfIt() {
+    void onlyFetchesWithAMatchingFilterAreWoken() {
         await(1);
         await(1, "s.a.*");
         await(1, "s.b", "s.c");
@@ -38,7 +38,7 @@ class WaitingFetchesTest {
     }
 
     @Test
-    void whatIsThereIsNotWaitedFor() {
+    void aFetchDoesNotWaitForStoredMessages() {
         stream.publish("s.a");
         await(1, "s.b");
         await(0);
@@ -47,7 +47,7 @@ class WaitingFetchesTest {
     }
 
     @Test
-    void whoWaitsLooksForTheNextLeader() {
+    void aWaitingFetchIsWokenWhenTheLeaderStepsDown() {
         await(1);
         stream.group.stepDown();
         stream.run();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rules' edges; each text stands in the gateway's tables of requests. */
+/** Tests the edge cases of the rules. Each error text is covered by the client front end's request tables. */
 class StreamConfigRulesTest {
     private static final StreamConfig.StreamPermissions DIRECT =
             new StreamConfig.StreamPermissions(false, false, false, false, true, false);
@@ -47,7 +47,7 @@ class StreamConfigRulesTest {
     }
 
     @Test
-    void messageTtlStaysAllowedOnceItIs() {
+    void messageTtlCannotBeDisabledOnceAllowed() {
         StreamConfig allowed = accepted(StreamConfigRules.completeNew(allowing(true, true), CLUSTERED));
 
         assertThat(allowed.metadata()).containsEntry("_nats.req.level", "2");
@@ -89,7 +89,7 @@ class StreamConfigRulesTest {
     }
 
     @Test
-    void aMirrorAnswersDirectGetsWhereItsOriginDoes() {
+    void aMirrorAnswersDirectGetsIfItsOriginDoes() {
         StreamConfig mirror = copying(new StreamOrigins(new StreamSource("B", 0, 0, "", List.of()), List.of()));
         StreamConfig direct = named("B").raw().withPermissions(DIRECT);
 
@@ -104,7 +104,7 @@ class StreamConfigRulesTest {
     }
 
     @Test
-    void aConsumerForASourceSaysItselfWhatComes() {
+    void aSourceWithItsOwnConsumerMayNotSetAStartOrFilter() {
         SourceConsumer consumer = new SourceConsumer("C", "to.me");
         StreamSource plain = new StreamSource("B", 0, 0, "", List.of(), null, consumer);
         StreamSource renaming =
@@ -144,7 +144,7 @@ class StreamConfigRulesTest {
     }
 
     @Test
-    void subjectsOverlapWhereOneSubjectIsInBoth() {
+    void subjectsOverlapIfOneSubjectMatchesBoth() {
         assertThat(StreamConfigRules.overlaps(List.of("a.*", "b"), List.of("c", "*.x")))
                 .isTrue();
         assertThat(StreamConfigRules.overlaps(List.of("a.*", "b"), List.of("c", "b.>")))

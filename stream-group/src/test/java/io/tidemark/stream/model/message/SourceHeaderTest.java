@@ -13,7 +13,7 @@ final class SourceHeaderTest {
     private static final StreamSource PLAIN = new StreamSource("O", 0, 0, "", List.of());
 
     @Test
-    void itIsReadAsItWasWritten() {
+    void theHeaderIsReadAsItWasWritten() {
         StreamSource source = new StreamSource(
                 "O",
                 0,
@@ -34,7 +34,7 @@ final class SourceHeaderTest {
     }
 
     @Test
-    void whatCameThroughAConsumerIsTold() {
+    void aMessageSourcedThroughAConsumerIsRecognised() {
         StreamSource source = new StreamSource(
                 "Wsources", 0, 0, "", List.of(), null, new StreamSource.SourceConsumer("C", "to.Wsources"));
 
@@ -56,7 +56,7 @@ final class SourceHeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "O", "O x", "O -1", "O 99999999999999999999"})
-    void anythingElseMeansNothing(String header) {
+    void aMalformedHeaderIsIgnored(String header) {
         assertThat(SourceHeader.parse(header)).isEmpty();
     }
 }

@@ -17,7 +17,7 @@ final class FilterTreeTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void findsThoseWhoseFilterMatches(long seed) {
+    void findsTheEntriesWhoseFilterMatches(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         FilterTree<Integer> tree = new FilterTree<>();
         Map<Integer, SubjectFilter> naive = new HashMap<>();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
-import io.tidemark.stream.command.StreamReply.Exceptional;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.state.Configs;
 import io.tidemark.stream.state.StreamHarness;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class ChainsTest {
     @Test
-    void nothingOfAChainIsStoredBehindItsRefusal() {
+    void nothingOfAChainIsStoredAfterItsRejection() {
         StreamHarness stream = new StreamHarness();
         stream.apply(stream.nextConfigure(Configs.parse(List.of("S", "max_msg_size=1"))));
         MessageBlock.Builder block = new MessageBlock.Builder(0);
@@ -26,6 +26,6 @@ final class ChainsTest {
 
         FrameOutcome.Appended outcome = (FrameOutcome.Appended) stream.frame(append);
 
-        assertThat(outcome.exceptions()).extracting(Exceptional::index).containsExactly(1, 2, 3, 6);
+        assertThat(outcome.exceptions()).extracting(MessageOutcome::index).containsExactly(1, 2, 3, 6);
     }
 }

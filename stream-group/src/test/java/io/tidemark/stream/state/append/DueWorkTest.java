@@ -24,9 +24,9 @@ final class DueWorkTest {
         }
         stream.timeNanos += 2 * StreamHarness.SECOND;
 
-        stream.apply(new StreamCommand.Free(10_000));
+        stream.apply(new StreamCommand.Maintain(10_000));
         assertThat(stream.reader().lastSequence()).isEqualTo(36);
-        stream.apply(new StreamCommand.Free(10_000));
+        stream.apply(new StreamCommand.Maintain(10_000));
         assertThat(stream.reader().lastSequence()).isEqualTo(40);
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SplitMixTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 10, 64, 1000, 1_500_000_000, Integer.MAX_VALUE})
-    void drawsWhatBuildsOfFormat6Draw(int bound) {
+    void drawsTheSameNumbersAsBuildsOfFormat6(int bound) {
         for (long index = 0; index < 100; index++) {
             SplitMix own = new SplitMix(index << 20 ^ 5);
             SplittableRandom former = new SplittableRandom(index << 20 ^ 5);

@@ -12,7 +12,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dgolden.rewrite=true} writes the file anew: only for what no store holds yet. */
+/**
+ * Checks the consumer rows against a golden file. {@code -Dgolden.rewrite=true} regenerates the file; use it only for
+ * rows that no store holds yet.
+ */
 final class ConsumerTablesGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/consumer-rows.txt");
     private static final Bytes PREFIX = ConsumerTables.consumerPrefix(7, "consumer-id");

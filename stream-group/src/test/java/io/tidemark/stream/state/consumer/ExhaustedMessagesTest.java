@@ -13,35 +13,35 @@ final class ExhaustedMessagesTest {
     private final VisitedRows visited = new VisitedRows();
     private final WriteBatch batch =
             visited.counting(new MemoryStore().open("group")).batch();
-    private final ExhaustedMessages givenUp = new ExhaustedMessages(STREAM);
+    private final ExhaustedMessages exhausted = new ExhaustedMessages(STREAM);
 
-    /** As in a full stream, where each new message drives out one that was given up. */
+    /** Models a full stream in which each new message evicts an exhausted one. */
     @Test
-    void whatGoesOneByOneIsDeletedOneByOne() {
+    void messagesRemovedOneByOneUseSingleDeletes() {
         for (long sequence = 1; sequence <= 500; sequence++) {
-            givenUp.add(batch, "c", sequence);
-            givenUp.add(batch, "c", sequence + 1);
-            givenUp.trim(batch, sequence + 1);
+            exhausted.add(batch, "c", sequence);
+            exhausted.add(batch, "c", sequence + 1);
+            exhausted.trim(batch, sequence + 1);
 
-            assertThat(givenUp.holds(batch, "c", sequence)).isFalse();
-            assertThat(givenUp.first("c")).isEqualTo(sequence + 1);
+            assertThat(exhausted.holds(batch, "c", sequence)).isFalse();
+            assertThat(exhausted.first("c")).isEqualTo(sequence + 1);
         }
-        givenUp.forget(batch, "c");
+        exhausted.forget(batch, "c");
 
-        assertThat(givenUp.holds(batch, "c", 501)).isFalse();
+        assertThat(exhausted.holds(batch, "c", 501)).isFalse();
         assertThat(visited.ranges()).isZero();
         assertThat(visited.take()).isLessThan(500 * 20);
     }
 
     @Test
-    void whatGoesAtOnceIsDeletedAtOnce() {
+    void messagesRemovedTogetherUseOneRangeDelete() {
         for (long sequence = 1; sequence <= 5000; sequence++) {
-            givenUp.add(batch, "c", sequence);
+            exhausted.add(batch, "c", sequence);
         }
         visited.take();
-        givenUp.trim(batch, 4999);
+        exhausted.trim(batch, 4999);
 
-        assertThat(givenUp.first("c")).isEqualTo(4999);
+        assertThat(exhausted.first("c")).isEqualTo(4999);
         assertThat(visited.ranges()).isEqualTo(1);
         assertThat(visited.take()).isLessThan(2000);
     }

@@ -23,7 +23,7 @@ final class SequenceHoldersTest {
     }
 
     @Test
-    void aMessageConcernsFewOfThousandsWhoWait() {
+    void aMessageMatchesFewOfThousandsOfHolders() {
         holders(10_000);
         for (int i = 0; i < maps.size(); i++) {
             maps.get(i).put(i + 1, "");
@@ -34,7 +34,7 @@ final class SequenceHoldersTest {
     }
 
     @Test
-    void whatWasThereBeforeIsShownAndWhoHidesIsNotFound() {
+    void existingSequencesAreRegisteredAndAHiddenHolderIsNotFound() {
         SequenceMap<String> map = new SequenceMap<>();
         map.put(7, "");
         map.showIn(holders, 1);
@@ -46,7 +46,7 @@ final class SequenceHoldersTest {
         assertThat(holders.near(1, 2000)).isEmpty();
     }
 
-    /** Everybody who has something there is found, and nobody who has nothing near. */
+    /** Every holder with a sequence in the range is found, and no holder without a nearby sequence is. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
     void theHoldersAreThoseOfTheMaps(long seed) {

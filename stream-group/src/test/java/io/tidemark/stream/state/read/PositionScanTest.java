@@ -15,13 +15,13 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a consumer finds by positions is what a walk over all messages finds. */
+/** A scan by positions finds the same messages as a full scan. */
 final class PositionScanTest {
     private static final int SUBJECTS = 200;
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void findsEveryMessageThatPassesOnceAndInOrder(long seed) {
+    void findsEveryMatchingMessageOnceAndInOrder(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         StreamHarness stream = new StreamHarness();
         stream.apply(new StreamCommand.Configure(
@@ -63,7 +63,7 @@ final class PositionScanTest {
         return expected;
     }
 
-    /** The first ones are rare, the rest is one subject's. */
+    /** The first subjects are rare; all other messages share one subject. */
     private static MessageBlock block(SplittableRandom random, int number) {
         MessageBlock.Builder block = new MessageBlock.Builder(64);
         for (int i = 0; i < 100; i++) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a stream stores is about as much as its messages. */
+/** A stream's stored size stays close to the size of its messages. */
 final class BlockCompactionTest {
     private static final int PAYLOAD = 200;
     private static final int MIXED = 300;
@@ -30,7 +30,7 @@ final class BlockCompactionTest {
     private final StreamHarness stream = new StreamHarness(100);
 
     @Test
-    void aBlockIsWrittenAnewOnceItIsMostlyDead() {
+    void aBlockIsRewrittenOnceItIsMostlyDead() {
         stream.apply(stream.nextConfigure(Configs.parse(List.of("S", "max_msgs_per_subject=1"))));
         for (int i = 0; i < 100; i++) {
             MessageBlock.Builder block = new MessageBlock.Builder(1024);
@@ -76,14 +76,14 @@ final class BlockCompactionTest {
 
     @Test
     void blocksThatAnEarlierBuildMergedAroundOthersAreSplit() {
-        stream.rules = ApplyVersion.UP_TO_FORMAT_5;
+        stream.applyVersion = ApplyVersion.UP_TO_FORMAT_5;
         publishMixedSizes();
         assertThat(stream.visible()).startsWith(1L, 3L);
         assertThat(stream.reader().find(2)).isNotNull();
         assertThat(stream.reader().find(3)).isNotNull();
         assertThat(stream.reader().needsFreeing()).isTrue();
 
-        stream.rules = ApplyVersion.CURRENT;
+        stream.applyVersion = ApplyVersion.CURRENT;
         stream.free();
 
         assertAllAreFoundInOrder();
@@ -106,8 +106,8 @@ final class BlockCompactionTest {
 
     @ParameterizedTest
     @EnumSource(ApplyVersion.class)
-    void aMessageThatOutlivesItsMergedNeighboursStaysItsSubjectsFirst(ApplyVersion rules) {
-        outliveMergedNeighbours(rules);
+    void aMessageThatOutlivesItsMergedNeighboursStaysItsSubjectsFirst(ApplyVersion applyVersion) {
+        outliveMergedNeighbours(applyVersion);
         stream.free();
 
         stream.purge(FrameOperation.Purge.inSteps("b", 0, 1));
@@ -128,13 +128,13 @@ final class BlockCompactionTest {
             List<Long> found = new ArrayList<>();
             reader.positions(SubjectFilter.of("b"), 1, 10_000, 1, (first, last) -> found.add(first));
             assertThat(found).startsWith(1L);
-            stream.apply(new StreamCommand.Free(100));
+            stream.apply(new StreamCommand.Maintain(100));
         }
         assertThat(stream.reader().awaitsRepair()).isFalse();
     }
 
-    private void outliveMergedNeighbours(ApplyVersion rules) {
-        stream.rules = rules;
+    private void outliveMergedNeighbours(ApplyVersion applyVersion) {
+        stream.applyVersion = applyVersion;
         stream.apply(stream.nextConfigure(Configs.parse(List.of("S", "max_age=5", "allow_msg_ttl=true"))));
         for (int i = 0; i < 11; i++) {
             stream.timeNanos += StreamHarness.SECOND;
@@ -143,9 +143,9 @@ final class BlockCompactionTest {
                     .add(Bytes.utf8("b"), headers, Bytes.EMPTY)
                     .build());
         }
-        stream.apply(new StreamCommand.Free(100));
+        stream.apply(new StreamCommand.Maintain(100));
         stream.apply(new StreamCommand.RemoveExpired(stream.timeNanos));
-        stream.rules = ApplyVersion.CURRENT;
+        stream.applyVersion = ApplyVersion.CURRENT;
     }
 
     private void publishMixedSizes() {
@@ -155,7 +155,7 @@ final class BlockCompactionTest {
             stream.append(new MessageBlock.Builder(1024)
                     .add(Bytes.utf8("b"), Bytes.EMPTY, Bytes.wrap(payload))
                     .build());
-            stream.apply(new StreamCommand.Free(100));
+            stream.apply(new StreamCommand.Maintain(100));
         }
     }
 

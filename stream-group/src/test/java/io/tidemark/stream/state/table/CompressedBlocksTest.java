@@ -43,7 +43,7 @@ final class CompressedBlocksTest {
     }
 
     @Test
-    void whatDoesNotShrinkStaysAsItIs() {
+    void anIncompressibleBlockIsStoredUncompressed() {
         byte[] noise = new byte[4096];
         new SplittableRandom(1).nextBytes(noise);
 

@@ -40,7 +40,7 @@ final class DeadLettersTest {
     }
 
     @Test
-    void theOldestGoWhereTooManyWaitForOneStream() {
+    void theOldestAreDroppedIfTooManyWaitForOneStream() {
         for (String letter : List.of("1", "2", "3")) {
             assertThat(add("DEAD", letter, THREE)).isZero();
             assertThat(add("OTHER", letter, THREE)).isZero();
@@ -53,7 +53,7 @@ final class DeadLettersTest {
     }
 
     @Test
-    void whatHasGoneMakesRoom() {
+    void removedDeadLettersMakeRoom() {
         List.of("1", "2", "3").forEach(letter -> add("DEAD", letter, THREE));
         DeadLetters.putBehind(batch, STREAM, "DEAD", 1);
         assertThat(waiting("DEAD")).containsExactly("2", "3", "1");
@@ -68,7 +68,7 @@ final class DeadLettersTest {
     }
 
     @Test
-    void whatAnOlderBuildHasNotCountedIsCounted() {
+    void deadLettersThatAnOlderBuildDidNotCountAreCounted() {
         List.of("1", "2", "3").forEach(letter -> add("DEAD", letter, THREE));
         Bytes count = new BytesWriter(17)
                 .i32(STREAM)
@@ -84,7 +84,7 @@ final class DeadLettersTest {
     }
 
     @Test
-    void nothingThatHasGoneIsPassedAgain() {
+    void removedDeadLettersAreNotScannedAgain() {
         for (int i = 1; i <= 500; i++) {
             add("HANDED_ON", "x", THREE);
             DeadLetters.remove(batch, STREAM, "HANDED_ON", 4L * i - 3);

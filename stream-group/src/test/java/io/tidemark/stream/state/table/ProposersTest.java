@@ -71,9 +71,9 @@ final class ProposersTest {
         stream.apply(frame(1, 1));
         stream.timeNanos += 21 * MINUTE;
         stream.apply(frame(2, 1));
-        assertThat(stream.effects).contains(new StreamEffect.FreeNeeded(StreamHarness.STREAM));
+        assertThat(stream.effects).contains(new StreamEffect.MaintenanceNeeded(StreamHarness.STREAM));
 
-        stream.apply(new StreamCommand.Free(1));
+        stream.apply(new StreamCommand.Maintain(1));
 
         assertThat(stream.apply(frame(1, 2))).isEqualTo(new StreamReply.UnknownProposer(stream.timeNanos));
         assertThat(stream.apply(frame(2, 2))).isInstanceOf(StreamReply.FrameApplied.class);
@@ -84,7 +84,7 @@ final class ProposersTest {
         for (int number = 1; number <= 10; number++) {
             stream.apply(frame(1, number));
             stream.timeNanos += 9 * MINUTE;
-            stream.apply(new StreamCommand.Free(1));
+            stream.apply(new StreamCommand.Maintain(1));
         }
 
         assertThat(stream.apply(frame(1, 11))).isInstanceOf(StreamReply.FrameApplied.class);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What takes several commands to remove is hidden by the first, and is finished whoever goes away. */
+/**
+ * A removal that takes several commands hides its messages with the first one, and is finished even if its requester
+ * disappears.
+ */
 final class RemovalInStepsTest {
     private final StreamHarness stream = new StreamHarness(10);
 
@@ -45,7 +48,7 @@ final class RemovalInStepsTest {
     }
 
     @Test
-    void theStreamFinishesAPurgeWhoseAskerIsGone() {
+    void theStreamFinishesAPurgeWhoseRequesterIsGone() {
         beginPurge();
         stream.publish(1, i -> "c");
         stream.reopen();
@@ -71,7 +74,7 @@ final class RemovalInStepsTest {
     }
 
     @Test
-    void aGetReadsNothingOfRemovalsThatAreOver() {
+    void aGetReadsNoRowsOfFinishedRemovals() {
         stream.purge(Objects.requireNonNull(beginPurge().rest()));
 
         assertThat(forClients().find(1)).isNotNull();
@@ -81,7 +84,7 @@ final class RemovalInStepsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 7, 600, 999, 1000, 1500})
-    void aPurgeFindsWhatItKeepsOfManySubjectsInSteps(int keep) {
+    void aPurgeOfManySubjectsFindsTheMessagesToKeepIncrementally(int keep) {
         stream.configure();
         for (int block = 0; block < 100; block++) {
             String prefix = "a." + block + ".";
@@ -112,7 +115,7 @@ final class RemovalInStepsTest {
     }
 
     @Test
-    void jobsThatNoWorkerGotOutliveACopy() {
+    void jobsThatNoWorkerGotOutliveASourcingConsumer() {
         stream.configure("retention=workqueue");
         stream.apply(stream.nextConsumer(copy("lagging")));
         stream.publish(100, i -> "b");
@@ -125,7 +128,7 @@ final class RemovalInStepsTest {
     }
 
     @Test
-    void jobsBehindAWorkerWithAWiderFilterOutliveACopy() {
+    void jobsBelowAWorkerWithAWiderFilterOutliveASourcingConsumer() {
         stream.configure("retention=workqueue");
         stream.apply(stream.nextConsumer(Configs.consumer("worker", List.of("b"))));
         stream.apply(stream.nextConsumer(copy("copy")));

@@ -16,7 +16,10 @@ final class RowGapsTest {
     private final StreamHarness stream = new StreamHarness(100);
     private final TreeSet<Long> jobs = new TreeSet<>();
 
-    /** Other messages stay between the jobs, so that small blocks are merged, and jobs move to where none had a row. */
+    /**
+     * Other messages stay between the jobs, so that small blocks are merged and jobs move to blocks that had no row for
+     * their subject.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void theLastOfASubjectIsFoundWhereverJobsAreLeftOrMoved(long seed) {

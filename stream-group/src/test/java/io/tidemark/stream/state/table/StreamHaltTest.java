@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An entry that can't be applied stops its stream, not the replicas. */
+/** An entry that can't be applied halts its stream, not the replicas. */
 final class StreamHaltTest {
     private final StreamHarness stream = new StreamHarness();
 
-    /** The index of the subject {@code b} is lost: whoever removes its messages finds a contradiction. */
+    /** Drops the index of subject {@code b}, so that any removal of its messages finds an inconsistency. */
     @BeforeEach
     void setUp() {
         stream.apply(stream.nextConfigure(Configs.of("S")));
@@ -36,7 +36,7 @@ final class StreamHaltTest {
     }
 
     @Test
-    void anEntryThatThrowsLeavesNothingBehindAndStopsTheStream() {
+    void anEntryThatThrowsLeavesNothingBehindAndHaltsTheStream() {
         String before = String.join("\n", messagesAndIndex());
 
         FrameOutcome outcome = stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.OVERWRITE));
@@ -44,12 +44,12 @@ final class StreamHaltTest {
         assertThat(declined(outcome)).contains("entry 4 of its log");
         assertThat(String.join("\n", messagesAndIndex())).isEqualTo(before);
         assertThat(declined(publish("a.2"))).contains("entry 4 of its log");
-        assertThat(stream.apply(new StreamCommand.Free(1))).isInstanceOf(StreamReply.Refused.class);
+        assertThat(stream.apply(new StreamCommand.Maintain(1))).isInstanceOf(StreamReply.Refused.class);
         assertThat(stream.reader().find(1)).isNotNull();
     }
 
     @Test
-    void theStopOutlivesARestartAndEndsWithTheNextChangeOfTheConfig() {
+    void aHaltSurvivesARestartAndIsClearedByTheNextConfigChange() {
         StreamCommand.Configure old = stream.nextConfigure(Configs.with(Configs.of("S"), "max_msgs", "10"));
         stream.apply(old);
         stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.OVERWRITE));
@@ -61,11 +61,11 @@ final class StreamHaltTest {
         assertThat(publish("a.2")).isEqualTo(new FrameOutcome.Appended(3, 1, List.of()));
     }
 
-    /** The text of an exception differs between JVMs; builds of format 6 store it all the same. */
+    /** The text of an exception differs between JVMs, but builds of format 6 store it anyway. */
     @ParameterizedTest
     @CsvSource({"FORMAT_6, true", "FORMAT_7, false"})
-    void theExceptionIsStoredOnlyByTheRulesOfFormat6(ApplyVersion rules, boolean isStored) {
-        stream.rules = rules;
+    void theExceptionIsStoredOnlyByTheApplyVersionOfFormat6(ApplyVersion applyVersion, boolean isStored) {
+        stream.applyVersion = applyVersion;
         stream.frame(new FrameOperation.Delete(2, FrameOperation.Erase.OVERWRITE));
         stream.reopen();
 

@@ -29,12 +29,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of every kind of row that a stream leaves in its store, and that they are read: each stream of the file goes on
- * from its rows. {@code -Dgolden.rewrite=true} writes the file anew: only for what no store holds yet.
+ * Checks the bytes of every kind of row that a stream stores against a golden file, and that each stream in the file
+ * resumes from its rows. {@code -Dgolden.rewrite=true} regenerates the file; use it only for rows that no store holds
+ * yet.
  */
 final class StreamRowsGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/stream-rows.txt");
-    /** As builds wrote them that listed the blocks of every subject, also of those with one message. */
+    /** Rows written by builds that listed the blocks of every subject, even of subjects with a single message. */
     private static final Path LISTED = Path.of("src/test/resources/golden/stream-rows-listed.txt");
 
     private static final String NAME = "# ";
@@ -76,7 +77,7 @@ final class StreamRowsGoldenTest {
     }
 
     @Test
-    void everyStreamGoesOnFromItsRows() throws IOException {
+    void everyStreamResumesFromItsRows() throws IOException {
         resume(Files.readAllLines(GOLDEN));
         resume(Files.readAllLines(LISTED));
     }
@@ -103,10 +104,10 @@ final class StreamRowsGoldenTest {
         assertThat(STATE + stream.reader().state()).isEqualTo(state);
 
         stream.timeNanos += 1000 * StreamHarness.SECOND;
-        // A change of the config lets a stream that has stopped go on.
+        // A config change resumes a halted stream.
         stream.apply(new StreamCommand.Configure("id", Configs.of("S"), StreamHarness.START_NANOS, Integer.MAX_VALUE));
         for (int i = 0; i < 50; i++) {
-            stream.apply(new StreamCommand.Free(10));
+            stream.apply(new StreamCommand.Maintain(10));
         }
         long last = stream.reader().state().lastSequence();
         assertThat(stream.append(block("b", "")).firstSequence()).isEqualTo(last + 1);
@@ -127,7 +128,7 @@ final class StreamRowsGoldenTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    // ---- one stream for each thing that leaves rows
+    // ---- one stream for each feature that stores rows
 
     private static Map<String, StreamHarness> streams() {
         Map<String, StreamHarness> streams = new LinkedHashMap<>();
@@ -232,7 +233,7 @@ final class StreamRowsGoldenTest {
 
     private static StreamHarness source() {
         StreamHarness stream = stream();
-        stream.apply(new StreamCommand.Take("ORIGIN", 0, block("b", ""), 5, ""));
+        stream.apply(new StreamCommand.AppendSourced("ORIGIN", 0, block("b", ""), 5, ""));
         return stream;
     }
 
@@ -252,7 +253,7 @@ final class StreamRowsGoldenTest {
 
     private static StreamHarness stopped() {
         StreamHarness stream = stream();
-        stream.rules = ApplyVersion.FORMAT_6;
+        stream.applyVersion = ApplyVersion.FORMAT_6;
         publish(stream, "b");
         WriteBatch batch = stream.store.batch();
         Bytes prefix = StreamTables.prefix(StreamHarness.STREAM).concat(Bytes.utf8("b"));

@@ -10,7 +10,10 @@ import io.tidemark.stream.state.StreamHarness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which subjects have rows for the blocks of their messages: each such row costs every put one, and every removal. */
+/**
+ * Tests which subjects have rows that list their blocks. Such rows cost one extra write for every put and every
+ * removal.
+ */
 final class SubjectIndexTest {
     private final StreamHarness stream = new StreamHarness();
 

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 
 final class TotalsTest {
     @Test
-    void replicasThatLeftFormatOneAtDifferentEntriesComeToOneRow() {
+    void replicasThatLeftFormatOneAtDifferentEntriesConvergeOnTheSameRow() {
         assertThat(aligned(7)).usingRecursiveComparison().isEqualTo(aligned(9));
     }
 
-    /** A stream of ten messages, of which format 1 had stored so many on this replica. */
+    /** A stream of ten messages, {@code stored} of which this replica stored in format 1. */
     private static Totals aligned(long stored) {
         Totals totals = new Totals();
         totals.messages = 10;

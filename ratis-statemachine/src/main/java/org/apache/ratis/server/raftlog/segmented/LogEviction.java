@@ -7,8 +7,8 @@ import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.Daemon;
 
 /**
- * Stops a log's cache eviction thread without waiting for it. That thread needs the log's lock, and a closing log of Ratis 3.3.0
- * holds the lock while it waits for the thread.
+ * Stops a log's cache eviction thread without waiting for it, to avoid a deadlock: that thread needs the log's lock,
+ * and in Ratis 3.3.0 a closing log holds the lock while it waits for the thread.
  */
 public final class LogEviction extends AwaitToRun {
     private static final Field EVICTION = PrivateFields.field(SegmentedRaftLog.class, "cacheEviction");

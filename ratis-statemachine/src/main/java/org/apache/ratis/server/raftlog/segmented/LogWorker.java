@@ -20,12 +20,15 @@ public final class LogWorker {
         worker = value(WORKER, log);
     }
 
-    /** Whether its thread has taken all tasks. */
+    /** Whether the worker's task queue is empty. */
     public boolean hasNoTasks() {
         return ((DataBlockingQueue<?>) value(QUEUE, worker)).isEmpty();
     }
 
-    /** The segment that is being written, another object for each; null between two. For the log's own thread. */
+    /**
+     * The open segment's output stream, a new object for each segment; null between segments. Only for the log's writer
+     * thread.
+     */
     public @Nullable Object file() {
         return value(FILE, worker);
     }

@@ -1,4 +1,4 @@
-/** Patches for defects of Ratis' log, which need its package; docs/ratis.md lists them. */
+/** Patches for defects of Ratis' log that need package-private access; docs/ratis.md lists them. */
 @NullMarked
 package org.apache.ratis.server.raftlog.segmented;
 

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaCommand.Deduplicated;
 import io.tidemark.meta.command.MetaCommand.DeleteConsumer;
 import io.tidemark.meta.command.MetaCommand.DeleteStream;
-import io.tidemark.meta.command.MetaCommand.Once;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaCommand.ReportDestroyed;
 import io.tidemark.meta.command.MetaCommand.UpdateStream;
@@ -25,18 +25,18 @@ import io.tidemark.stream.model.config.StreamConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a command that comes again, after others. The cluster is founded at revision 1. */
-class RepeatsTest {
+/** Tests duplicate commands that arrive after other commands. The cluster is bootstrapped at revision 1. */
+class CommandDeduplicationTest {
     private static final StreamId FIRST = new StreamId("stream-1");
     private static final StreamConfig CONFIG = stream("A", "a");
-    private static final Once CREATE = new Once("create", 1, createStream(1, CONFIG, "n1"));
+    private static final Deduplicated CREATE = new Deduplicated("create", 1, createStream(1, CONFIG, "n1"));
     private static final MetaReply CREATED = new MetaReply.Put(2, 1, "", true);
 
     private final MetaMachineFixture meta = new MetaMachineFixture();
 
     @BeforeEach
     void found() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
     }
 
     @Test
@@ -47,7 +47,7 @@ class RepeatsTest {
     }
 
     @Test
-    void aRepeatedCreateDoesNotBringBackWhatWasDeleted() {
+    void aRepeatedCreateDoesNotBringBackADeletedStream() {
         meta.apply(CREATE);
         meta.apply(new DeleteStream(FIRST));
         changesNothing(meta, CREATE, CREATED);
@@ -63,7 +63,7 @@ class RepeatsTest {
     }
 
     @Test
-    void aRepeatedCreateLeavesWhatAnotherHasCreatedSince() {
+    void aRepeatedCreateLeavesALaterStreamOfTheSameNameAlone() {
         meta.apply(CREATE);
         meta.apply(new DeleteStream(FIRST));
         meta.apply(new ReportDestroyed(FIRST, peer("n1")));
@@ -75,17 +75,17 @@ class RepeatsTest {
     @Test
     void aRepeatedUpdateDoesNotUndoALaterOne() {
         meta.apply(CREATE);
-        Once update = new Once("update", 2, new UpdateStream(FIRST, described(CONFIG, "one")));
+        Deduplicated update = new Deduplicated("update", 2, new UpdateStream(FIRST, described(CONFIG, "one")));
         MetaReply updated = meta.apply(update);
-        meta.apply(new Once("later", 3, new UpdateStream(FIRST, described(CONFIG, "two"))));
+        meta.apply(new Deduplicated("later", 3, new UpdateStream(FIRST, described(CONFIG, "two"))));
 
         changesNothing(meta, update, updated);
     }
 
     @Test
-    void aRepeatedCreateOfAConsumerDoesNotBringBackWhatWasDeleted() {
+    void aRepeatedCreateDoesNotBringBackADeletedConsumer() {
         meta.apply(CREATE);
-        Once put = new Once("x", 2, putConsumer(1, "x", consumer("C"), Action.CREATE));
+        Deduplicated put = new Deduplicated("x", 2, putConsumer(1, "x", consumer("C"), Action.CREATE));
         MetaReply created = meta.apply(put);
         assertThat(created).isEqualTo(new MetaReply.Put(3, 1, "x", true));
         changesNothing(meta, put, created);
@@ -100,15 +100,15 @@ class RepeatsTest {
         ConsumerConfig two = consumer("C", "two", AckPolicy.EXPLICIT, 0);
         meta.apply(CREATE);
         meta.apply(putConsumer(1, "x", consumer("C"), Action.CREATE));
-        Once update = new Once("y", 3, putConsumer(1, "y", one, Action.UPDATE));
+        Deduplicated update = new Deduplicated("y", 3, putConsumer(1, "y", one, Action.UPDATE));
         MetaReply updated = meta.apply(update);
-        meta.apply(new Once("z", 4, putConsumer(1, "z", two, Action.CREATE_OR_UPDATE)));
+        meta.apply(new Deduplicated("z", 4, putConsumer(1, "z", two, Action.CREATE_OR_UPDATE)));
 
         changesNothing(meta, update, updated);
     }
 
     @Test
-    void whatWasRefusedMayBeDoneByItsNextCopy() {
+    void aRejectedCommandMayBeAppliedWhenItIsRepeated() {
         meta.apply(createStream(2, stream("A", "other"), "n1"));
         assertThat(meta.refusal(CREATE)).isEqualTo(JetStreamApiError.STREAM_NAME_IN_USE);
         meta.apply(new DeleteStream(new StreamId("stream-2")));
@@ -117,16 +117,16 @@ class RepeatsTest {
     }
 
     @Test
-    void anotherCommandIsDone() {
+    void aDifferentCommandIsApplied() {
         meta.apply(CREATE);
 
-        assertThat(meta.apply(new Once("other", 1, createStream(2, stream("B", "b"), "n1"))))
+        assertThat(meta.apply(new Deduplicated("other", 1, createStream(2, stream("B", "b"), "n1"))))
                 .isEqualTo(new MetaReply.Put(3, 2, "", true));
     }
 
-    /** Whatever a copy can be told by is kept, and not a revision more. */
+    /** Exactly the revisions that are needed to detect a duplicate are kept. */
     @Test
-    void aCopyIsToldForSoManyRevisionsAndThenRefused() {
+    void aDuplicateIsDetectedWithinTheWindowAndRejectedAfterIt() {
         meta.apply(CREATE);
         meta.apply(new DeleteStream(FIRST));
         meta.apply(new ReportDestroyed(FIRST, peer("n1")));
@@ -138,14 +138,14 @@ class RepeatsTest {
 
         changesNothing(meta, CREATE, refused());
         assertThat(meta.content()).doesNotContainKey(MetaTables.once(2));
-        assertThat(meta.apply(new Once("new", 2, createStream(3, stream("C", "c"), "n1"))))
+        assertThat(meta.apply(new Deduplicated("new", 2, createStream(3, stream("C", "c"), "n1"))))
                 .isInstanceOf(MetaReply.Put.class);
     }
 
-    /** From a node that has just changed its cluster. */
+    /** The command comes from a node that has just switched clusters. */
     @Test
-    void whatSawARevisionThatIsntHereIsNotDone() {
-        changesNothing(meta, new Once("create", 2, createStream(1, CONFIG, "n1")), refused());
+    void aCommandThatSawAFutureRevisionIsRejected() {
+        changesNothing(meta, new Deduplicated("create", 2, createStream(1, CONFIG, "n1")), refused());
     }
 
     private void changeUntil(long revision) {

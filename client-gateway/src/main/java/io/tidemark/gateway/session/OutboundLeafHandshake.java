@@ -16,9 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How this node comes in at a hub: what it shows there, and what it is told that it may do. Owned by its event loop. */
-final class LeafHandshake {
-    /** After an error that a new attempt would meet again. */
+/**
+ * The leaf side of the handshake with a hub: sends this node's credentials and applies the permissions that the hub
+ * returns. Owned by its event loop.
+ */
+final class OutboundLeafHandshake {
+    /** The reconnect delay after an error that an immediate retry would hit again. */
     static final Duration LONG_PAUSE = Duration.ofSeconds(30);
 
     private final LeafRemote remote;
@@ -26,17 +29,17 @@ final class LeafHandshake {
     private boolean hasConnected;
     private Duration pause = Duration.ZERO;
 
-    LeafHandshake(LeafRemote remote, Hub hub) {
+    OutboundLeafHandshake(LeafRemote remote, Hub hub) {
         this.remote = remote;
         this.hub = hub;
     }
 
-    /** The user of the connection here, before the hub has said anything. */
+    /** The connection's local user until the hub has sent its permissions. */
     User user() {
         return user(Subjects.ALL, Subjects.ALL);
     }
 
-    /** The hub as a user here: it may publish the imports and subscribe to the exports. */
+    /** Represents the hub as a local user that may publish the imports and subscribe to the exports. */
     private User user(Subjects imports, Subjects exports) {
         return new User(
                 "", remote.account(), rules(imports, remote.denyImports()), rules(exports, remote.denyExports()), null);
@@ -48,18 +51,19 @@ final class LeafHandshake {
         return new SubjectPermissions(subjects.allow().isEmpty() ? null : subjects.allow(), deny);
     }
 
-    /** Whether all that follows the hub's first INFO is encrypted. */
+    /** Whether the connection switches to TLS after the hub's first INFO. */
     boolean needsTls(LeafHello hello) {
         return hello.tlsRequired() || hub.isEncrypted() || remote.tls() != null;
     }
 
     /**
-     * The hub says what it is: answers the first time. Returns who the connection acts for once that is known; null before.
+     * Handles an INFO from the hub and answers the first one with CONNECT. Returns the connection's user once the
+     * permissions are known, otherwise null.
      *
-     * @param here what this node says of itself
+     * @param here this node's own INFO
      */
     @Nullable
-    User heard(LeafHello hello, ServerInfo here, Channel channel, ProtocolWriter writer) {
+    User onInfo(LeafHello hello, ServerInfo here, Channel channel, ProtocolWriter writer) {
         boolean isFirst = !hasConnected;
         if (isFirst) {
             hasConnected = true;
@@ -70,14 +74,14 @@ final class LeafHandshake {
             HubCredentials login = remote.login().as(hub.user(), hub.password());
             String connect = LeafJson.connect(
                     here, remote.account(), remote.denyImports(), json -> login.write(json, hello.nonce()));
-            writer.say(out -> NatsEncoder.connect(out, connect));
+            writer.write(out -> NatsEncoder.connect(out, connect));
         }
-        return hello.isAnswer() || isFirst && !hello.isAnswered()
+        return hello.connectInfo() || isFirst && !hello.infoOnConnect()
                 ? user(hello.bound().receives(), hello.bound().sends())
                 : null;
     }
 
-    /** The next attempt has to wait. */
+    /** Delays the next connection attempt by {@code LONG_PAUSE}. */
     void pauseLong() {
         pause = LONG_PAUSE;
     }

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks leaders what their streams and consumers look like. */
-final class Descriptions {
-    /** For one stream: as long as an election may take. */
+/** Fetches the state of streams and consumers from their leaders. */
+final class StatusFetcher {
+    /** The timeout for a single stream: long enough for an election. */
     static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    /** For one of many: a leader that is missing makes a partial answer, not a late one. */
+    /** The timeout for each stream of a list: a missing leader causes a partial response, not a late one. */
     private static final Duration LIST_DEADLINE = Duration.ofSeconds(2);
 
     private final ApiServices services;
 
-    Descriptions(ApiServices services) {
+    StatusFetcher(ApiServices services) {
         this.services = services;
     }
 
-    /** The stream's plain state, once it has applied that revision. */
+    /** The stream's state without details, once it has applied the given revision. */
     CompletableFuture<StreamResponse> stream(int stream, long atLeastRevision) {
         return services.streams().ask(new DescribeStream(stream, atLeastRevision, false, null, 0), DEADLINE);
     }
@@ -36,7 +36,7 @@ final class Descriptions {
         return services.streams().ask(request, DEADLINE);
     }
 
-    /** One consumer's state, once the stream has applied that revision. */
+    /** One consumer's state, once the stream has applied the given revision. */
     CompletableFuture<StreamResponse> consumer(int stream, long atLeastRevision, String consumer) {
         return services.streams().ask(new DescribeConsumers(stream, atLeastRevision, List.of(consumer)), DEADLINE);
     }
@@ -57,7 +57,7 @@ final class Descriptions {
                         stream, response instanceof StreamStatus status ? Optional.of(status) : Optional.empty()));
     }
 
-    /** The states of these consumers; empty where the stream's leader doesn't answer in time. */
+    /** The states of these consumers; empty if the stream's leader doesn't respond in time. */
     CompletableFuture<Optional<ConsumerStatuses>> consumers(int stream, List<String> names) {
         if (names.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -68,6 +68,6 @@ final class Descriptions {
                         response instanceof ConsumerStatuses statuses ? Optional.of(statuses) : Optional.empty());
     }
 
-    /** A stream; without a status where its leader doesn't answer in time. */
+    /** A stream and its status, which is empty if its leader didn't respond in time. */
     record Described(StreamAssignment stream, Optional<StreamStatus> status) {}
 }

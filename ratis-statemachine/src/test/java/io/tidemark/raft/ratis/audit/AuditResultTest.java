@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class VerdictTest {
+class AuditResultTest {
     private static final ContentReport FULL = report("full", 40, 40, 100);
     private static final ContentReport EMPTY = report("empty", 0, 0, 0);
 
@@ -53,7 +53,7 @@ class VerdictTest {
     }
 
     @Test
-    void theMajorityIsOneOfAllVoters() {
+    void theMajorityIsCountedOverAllVoters() {
         assertThat(winners(5, FULL, FULL, EMPTY)).isEmpty();
         assertThat(winners(2, FULL, report("other", 40, 40, 100))).isEmpty();
         assertThat(winners(4, FULL, FULL, report("other", 1, 1, 200), report("other", 1, 1, 200)))
@@ -111,7 +111,7 @@ class VerdictTest {
     }
 
     @Test
-    void aGroupWithoutStreamsGoesByItsMajority() {
+    void theMajorityWinsInAGroupWithoutStreams() {
         ContentReport one = FULL.toBuilder().clearStreams().build();
         ContentReport other = EMPTY.toBuilder().clearStreams().build();
 

@@ -9,24 +9,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of one table's large values, and whether compactions move what lives in them. Values that were written at the same
- * time share a file, which one that lives keeps whole, and each flush begins another. RocksDB can empty the oldest files, but
- * does so in every compaction, whatever they hold: a store of 100 GB would write 5 GB anew for each few flushes. So it may only
- * while that gains something, and what is moved is in proportion to what was deleted or flushed. One thread at a time, which
- * keeps the database from being closed.
+ * Controls garbage collection of one table's blob files, which hold its large values.
+ *
+ * <p>Values written at the same time share a file, each flush starts a new file, and one live value keeps its whole
+ * file on disk. RocksDB can move the live values out of the oldest files, but then does so in every compaction,
+ * regardless of their content: a store of 100 GB would rewrite 5 GB every few flushes. Collection is therefore enabled
+ * only while it frees space, which keeps the moved data proportional to the deleted or flushed data.
+ *
+ * <p>Used by one thread at a time, which must keep the database open.
  */
-final class ValueFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(ValueFiles.class);
+final class BlobGarbageCollector {
+    private static final Logger LOG = LoggerFactory.getLogger(BlobGarbageCollector.class);
 
     static final long FILE_BYTES = 64L << 20;
 
-    /** RocksDB's age cutoff, with which a database opens: the share of the files, oldest first, that a compaction empties. */
+    /**
+     * Values for RocksDB's age cutoff: the fraction of the files, oldest first, that a compaction empties. A database
+     * opens with this one.
+     */
     static final double NONE = 0;
 
     private static final double OLDEST = 0.05;
     private static final double ALL = 1;
 
-    /** From which share of garbage in those files RocksDB begins compactions for their sake. */
+    /**
+     * Values for RocksDB's force threshold: the garbage ratio of those files at which RocksDB starts a compaction just
+     * to collect them.
+     */
     private static final double AT_ONCE = 0;
 
     private static final double ONLY_IF_DEAD = 1;
@@ -41,26 +50,31 @@ final class ValueFiles {
     private double emptied = NONE;
     private boolean lackedRoom;
 
-    ValueFiles(Database database, Table table) {
+    BlobGarbageCollector(Database database, Table table) {
         this.database = database;
         this.table = table;
     }
 
-    /** What the files hold, as far as compactions have counted it, and what their disk has left. */
+    /** The content of the blob files, as far as compactions have counted it, and the free space on their disk. */
     record Census(long files, long aliveBytes, long garbageBytes, long freeBytes) {
-        /** Garbage may be a quarter of what lives; where the disk has less than that left, down to a twentieth. */
+        /**
+         * Whether there is too much garbage or there are too many small files. Garbage may be a quarter of the live
+         * data; if less than that is free on the disk, the limit falls to as little as a twentieth.
+         */
         boolean isWasteful() {
             long borneBytes = Math.max(aliveBytes / 20, Math.min(aliveBytes / 4, freeBytes));
             return garbageBytes > borneBytes + SPARED_GARBAGE_BYTES
                     || files > aliveBytes / WANTED_MEAN_BYTES + SPARED_FILES;
         }
 
-        /** What is moved is written before its old files go, so it may take half of the disk's room. */
+        /**
+         * Moved values are written before their old files are deleted, so they may use at most half of the free space.
+         */
         private long fittingFiles() {
             return freeBytes / 2 / FILE_BYTES;
         }
 
-        /** Whether waste stays because not even one file can be moved. */
+        /** Whether collection is needed but there isn't enough free space to move even one file. */
         boolean lacksRoom() {
             return isWasteful() && fittingFiles() == 0;
         }
@@ -71,17 +85,17 @@ final class ValueFiles {
                     : NONE;
         }
 
-        /** RocksDB rounds down to whole files: half of one more keeps that from being one less. */
+        /** RocksDB rounds down to whole files; the extra half file prevents an off-by-one from rounding. */
         private double shareOf(long oldest) {
             return Math.min(ALL, (oldest + 0.5) / files);
         }
 
-        /** What the disk lacks to write all anew, with half as much to spare; 0 if nothing. */
+        /** The additional free space needed to rewrite all live values with a margin of 50%; 0 if there is enough. */
         long bytesLackingForRewrite() {
             return Math.max(0, aliveBytes + aliveBytes / 2 - freeBytes);
         }
 
-        /** Whether writing all anew frees more than it writes, and the disk has room for it. */
+        /** Whether a full rewrite frees more than it writes, and the disk has enough space for it. */
         boolean isWorthRewriting() {
             return garbageBytes > aliveBytes + SPARED_GARBAGE_BYTES && freeBytes > 2 * aliveBytes;
         }
@@ -104,7 +118,10 @@ final class ValueFiles {
         return database.rocks().getLongProperty(database.family(table), name);
     }
 
-    /** Begins or ends the emptying of old files. Returns whether it goes on: then it does so without a pause until the next call. */
+    /**
+     * Starts or stops garbage collection of old files. Returns whether collection is on; if so, it runs continuously
+     * until the next call.
+     */
     boolean review() throws RocksDBException {
         Census census = census();
         if (census.lacksRoom() && !lackedRoom) {
@@ -120,12 +137,12 @@ final class ValueFiles {
         return emptied != NONE;
     }
 
-    /** Ends the emptying until the next review. */
+    /** Stops garbage collection until the next review. */
     void rest() throws RocksDBException {
         empty(NONE, AT_ONCE);
     }
 
-    /** Writes all values that live to new files, and waits for that. */
+    /** Rewrites all live values to new files and waits for completion. */
     void rewrite(CompactRangeOptions whole) throws RocksDBException {
         try {
             empty(ALL, ONLY_IF_DEAD);
@@ -137,7 +154,7 @@ final class ValueFiles {
 
     private void empty(double share, double threshold) throws RocksDBException {
         if (share != emptied || threshold == ONLY_IF_DEAD) {
-            emptied = Double.NaN; // RocksDB may take the option and fail to write it down: then it is set again
+            emptied = Double.NaN; // RocksDB may apply the option but fail to persist it; NaN forces another attempt.
             database.rocks()
                     .setOptions(
                             database.family(table),

@@ -24,14 +24,14 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class CatalogueTest {
+class AssetRulesTest {
     private static final StreamId FIRST = new StreamId("stream-1");
 
     private final MetaMachineFixture meta = new MetaMachineFixture();
 
     @BeforeEach
     void found() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
     }
 
     @Test
@@ -63,7 +63,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aStreamIsRestoredBeforeTheOneForItsDeadLetters() {
+    void aStreamMayBeRestoredBeforeItsDeadLetterStream() {
         meta.apply(createStream(1, stream("A", StreamOriginRules.FILLING_SUBJECTS + "id"), "n1"));
         ConsumerConfig worker = consumer("w").withMetadata(Map.of("tidemark.dead-letters", "DEAD"));
 
@@ -71,7 +71,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aStreamForDeadLettersIsThereWhenItIsNamed() {
+    void aDeadLetterStreamMustExistWhenItIsNamed() {
         meta.apply(createStream(1, stream("A", "a"), "n1"));
         ConsumerConfig worker = consumer("w").withMetadata(Map.of("tidemark.dead-letters", "DEAD"));
 
@@ -109,7 +109,7 @@ class CatalogueTest {
     }
 
     @Test
-    void anAccountHasSoManyStreamsAndNoMore() {
+    void anAccountsStreamLimitIsEnforced() {
         meta.apply(createStream(1, stream("A", "a"), "n1"));
         MetaCommand.CreateStream second = createStream(2, stream("B", "b"), "n1");
         MetaCommand.CreateStream limited = new MetaCommand.CreateStream(
@@ -163,7 +163,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aStreamHasSoManyConsumersAndNoMore() {
+    void aStreamsConsumerLimitIsEnforced() {
         meta.apply(createStream(1, stream("A", Retention.LIMITS, 1, "a"), "n1"));
         meta.apply(putConsumer(1, "x", consumer("C"), Action.CREATE));
 
@@ -189,7 +189,7 @@ class CatalogueTest {
     }
 
     @Test
-    void ofCreatesThatDoNotKnowOfEachOtherOneGetsThePushConsumer() {
+    void onlyOneOfConcurrentCreatesGetsThePushConsumer() {
         meta.apply(createStream(1, stream("A", "a"), "n1"));
 
         assertThat(meta.apply(pushTo("deliver.1", 0))).isEqualTo(new MetaReply.Put(3, 1, "x", true));
@@ -242,7 +242,7 @@ class CatalogueTest {
     }
 
     @Test
-    void deletingWhatIsNotThereIsRefused() {
+    void deletingAMissingStreamOrConsumerIsRejected() {
         meta.apply(createStream(1, stream("A", "a"), "n1"));
 
         assertThat(meta.refusal(new MetaCommand.DeleteStream(new StreamId("none"))))
@@ -252,7 +252,7 @@ class CatalogueTest {
     }
 
     @Test
-    void aStreamTakesItsConsumersWithIt() {
+    void deletingAStreamDeletesItsConsumers() {
         meta.apply(createStream(1, stream("A", "a"), "n1"));
         meta.apply(putConsumer(1, "x", consumer("C"), Action.CREATE));
         meta.apply(new MetaCommand.DeleteStream(FIRST));

@@ -11,9 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class LinkKeeperTest {
+final class LinkMaintainerTest {
     @Test
-    void aFailureDoesNotEndTheDialling() throws InterruptedException {
+    void aFailureDoesNotStopTheDialling() throws InterruptedException {
         LinkTable links = new LinkTable(
                 LinkTableTest.config(List.of("127.0.0.1:1")),
                 new PeerId("n1", "00000001"),
@@ -21,11 +21,11 @@ final class LinkKeeperTest {
         links.announce(LinkTableTest.announcement("n1"));
         CountDownLatch attempts = new CountDownLatch(2);
 
-        try (LinkMaintainer keeper = new LinkMaintainer(links, address -> {
+        try (LinkMaintainer maintainer = new LinkMaintainer(links, address -> {
             attempts.countDown();
             throw new IllegalStateException("fails on purpose");
         })) {
-            keeper.start();
+            maintainer.start();
 
             assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue();
         }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.raft.FeatureLevels;
 import org.junit.jupiter.api.Test;
 
-final class RulesTest {
+final class ApplyVersionTest {
     @Test
-    void anEntryNamesTheRulesOfTheClustersLevel() {
+    void anEntryCarriesTheApplyVersionOfTheClustersLevel() {
         FeatureLevels build = new FeatureLevels(5, 6);
 
         assertThat(rules(build.inUse(5))).isEqualTo(ApplyVersion.UP_TO_FORMAT_5);
@@ -15,7 +15,7 @@ final class RulesTest {
     }
 
     @Test
-    void theRulesOfFormat7WaitForTheClustersLevel() {
+    void theApplyVersionOfFormat7WaitsForTheClustersLevel() {
         assertThat(rules(FeatureLevels.BUILD.inUse(0))).isEqualTo(ApplyVersion.FORMAT_6);
         assertThat(rules(FeatureLevels.BUILD.inUse(6))).isEqualTo(ApplyVersion.FORMAT_6);
         assertThat(rules(FeatureLevels.BUILD.inUse(7))).isEqualTo(ApplyVersion.FORMAT_7);
@@ -29,7 +29,7 @@ final class RulesTest {
     }
 
     private static ApplyVersion rules(int level) {
-        StreamEntry entry = new StreamEntry(7, new StreamCommand.Free(10));
+        StreamEntry entry = new StreamEntry(7, new StreamCommand.Maintain(10));
         return StreamCodec.decodeEntry(entry.atLevel(level).encode()).rules();
     }
 }

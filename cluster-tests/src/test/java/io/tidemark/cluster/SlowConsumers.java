@@ -12,9 +12,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Clients that ask for much and read nothing, or little at a time. The server may close them; nobody else may notice. */
+/**
+ * Slow consumers: clients that request a lot and read nothing, or very little. The server may disconnect them, but
+ * other clients must not be affected.
+ */
 @SuppressWarnings("try") // A connection's close may be interrupted.
-final class Burdens implements AutoCloseable {
+final class SlowConsumers implements AutoCloseable {
     private static final int OF_EACH_KIND = 5;
     private static final byte[] PAYLOAD = new byte[64 << 10];
     private static final String CONNECT = "CONNECT {\"verbose\":false}\r\nSUB burden 1\r\nPING\r\n";
@@ -26,14 +29,14 @@ final class Burdens implements AutoCloseable {
     private final Connection publisher;
     private final ScheduledExecutorService rhythm = Executors.newSingleThreadScheduledExecutor();
 
-    Burdens(TestCluster cluster) {
+    SlowConsumers(TestCluster cluster) {
         this.cluster = cluster;
         publisher = cluster.connect(cluster.nodes().get(0));
         renew();
         rhythm.scheduleWithFixedDelay(this::turn, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Puts new ones in the place of those that were closed. */
+    /** Replaces the clients that were disconnected. */
     void renew() {
         renew(stuck);
         renew(slow);
@@ -41,7 +44,7 @@ final class Burdens implements AutoCloseable {
 
     private void renew(List<Socket> clients) {
         synchronized (clients) {
-            clients.forEach(Burdens::close);
+            clients.forEach(SlowConsumers::close);
             clients.clear();
             for (int i = 0; i < OF_EACH_KIND; i++) {
                 TestNode node = cluster.nodes().get(i % cluster.nodes().size());
@@ -57,7 +60,7 @@ final class Burdens implements AutoCloseable {
         }
     }
 
-    /** One more message for all of them, of which some read a little. */
+    /** Publishes one more message to all clients, and lets the slow readers read a little. */
     private void turn() {
         if (publisher.getStatus() == Connection.Status.CONNECTED) {
             publisher.publish("burden", PAYLOAD);
@@ -90,7 +93,7 @@ final class Burdens implements AutoCloseable {
     public void close() throws InterruptedException {
         rhythm.shutdownNow();
         publisher.close();
-        stuck.forEach(Burdens::close);
-        slow.forEach(Burdens::close);
+        stuck.forEach(SlowConsumers::close);
+        slow.forEach(SlowConsumers::close);
     }
 }

@@ -10,8 +10,8 @@ import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.Test;
 
-/** A leader that knows that it ends leaves nothing to be read twice. */
-final class StepDownReasonTest {
+/** After a planned step-down, no message is delivered twice. */
+final class PlannedStepDownTest {
     private final LeaderHarness stream = new LeaderHarness(stream(Retention.LIMITS));
 
     @Test
@@ -30,7 +30,7 @@ final class StepDownReasonTest {
     }
 
     @Test
-    void whatWasRecordedAheadOfItsPullComesAtOnceFromTheNextLeader() {
+    void theNextLeaderDeliversPrefetchedMessagesAtOnce() {
         stream.consumer(pull("c").build());
         stream.publish("s.1", "s.2", "s.3", "s.4", "s.5", "s.6", "s.7", "s.8");
         for (int i = 0; i < 4; i++) {
@@ -47,11 +47,11 @@ final class StepDownReasonTest {
     }
 
     @Test
-    void waitingPullsHearThatTheOnlyServerStops() {
+    void waitingPullsAreNotifiedWhenTheOnlyServerStops() {
         stream.consumer(pull("c").build());
         stream.pull("c", "inbox", expiring(5, 30 * SECOND, false));
 
-        stream.retire();
+        stream.prepareStepDown();
 
         RecordingOutbox.Sent sent = stream.outbox.take().get(0);
         assertThat(sent.status()).isEqualTo("409 Server Shutdown");
@@ -59,9 +59,9 @@ final class StepDownReasonTest {
     }
 
     @Test
-    void aLeaderThatStaysServesAgain() {
+    void aLeaderThatIsNotReplacedResumesServing() {
         stream.consumer(pull("c").build());
-        stream.retire();
+        stream.prepareStepDown();
         stream.publish("s.1");
         stream.pull("c", "inbox", 1);
         stream.settle();
@@ -73,7 +73,7 @@ final class StepDownReasonTest {
     }
 
     private void retireAndFollow() {
-        stream.retire();
+        stream.prepareStepDown();
         stream.changeLeader();
         stream.settle();
         stream.taken();

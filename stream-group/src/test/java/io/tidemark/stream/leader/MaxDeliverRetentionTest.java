@@ -10,8 +10,8 @@ import io.tidemark.stream.model.config.StreamConfig.Retention;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a consumer of an interest stream was given as often as may be, and nobody acked. */
-final class GivenUpTest {
+/** Tests unacked messages of an interest stream that have reached a consumer's {@code max_deliver}. */
+final class MaxDeliverRetentionTest {
     private final LeaderHarness stream = new LeaderHarness(TestConfigs.stream(Retention.INTEREST));
 
     @BeforeEach
@@ -24,7 +24,7 @@ final class GivenUpTest {
     }
 
     @Test
-    void itStaysWhateverOtherConsumersComeAndGo() {
+    void anExhaustedMessageStaysWhileOtherConsumersComeAndGo() {
         stream.consumer(
                 TestConfigs.pull("d").from(new Start(DeliverPolicy.NEW, 0, 0)).build());
         stream.restart();
@@ -34,7 +34,7 @@ final class GivenUpTest {
     }
 
     @Test
-    void aLateAckFreesIt() {
+    void aLateAckFreesAnExhaustedMessage() {
         stream.ack("c", AckKind.ACK, 1);
         stream.settle();
 
@@ -42,7 +42,7 @@ final class GivenUpTest {
     }
 
     @Test
-    void itGoesWithItsConsumer() {
+    void anExhaustedMessageIsRemovedWithItsConsumer() {
         stream.consumer(TestConfigs.pull("d").filter("s.b").build());
         stream.removeConsumer("c");
 

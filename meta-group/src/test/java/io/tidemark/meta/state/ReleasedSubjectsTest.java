@@ -16,48 +16,48 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is remembered of subjects that an update took from a stream. The stream is created at revision 2. */
-class GivenUpTest {
+/** Tests the tracking of subjects that an update removed from a stream. The stream is created at revision 2. */
+class ReleasedSubjectsTest {
     private static final StreamId FIRST = new StreamId("stream-1");
 
     private final MetaMachineFixture meta = new MetaMachineFixture();
 
     @BeforeEach
     void create() {
-        meta.apply(new MetaCommand.Found("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
+        meta.apply(new MetaCommand.BootstrapCluster("11111111-1111-1111-1111-111111111111", Samples.node("n1")));
         meta.apply(createStream(1, stream("A", "a", "b", "c"), "n1"));
     }
 
     @Test
-    void anUpdateRemembersWhatItTook() {
+    void anUpdateRecordsTheReleasedSubjects() {
         update("a", "d");
 
-        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(3, List.of("b", "c")));
-        assertThat(only().givenUpAt()).isEqualTo(3);
+        assertThat(only().released()).containsExactly(new ReleasedSubjects(3, List.of("b", "c")));
+        assertThat(only().releasedAt()).isEqualTo(3);
     }
 
     @Test
-    void anUpdateThatTakesNothingRemembersNothing() {
+    void anUpdateThatReleasesNothingRecordsNothing() {
         update("a", "b", "c", "d");
 
-        assertThat(only().givenUp()).isEmpty();
-        assertThat(only().givenUpAt()).isZero();
+        assertThat(only().released()).isEmpty();
+        assertThat(only().releasedAt()).isZero();
     }
 
     @Test
-    void aReportEndsWhatWasGivenUpUntilThen() {
+    void aReportClearsTheReleasesUpToItsRevision() {
         update("a", "b");
         update("a");
 
         assertThat(report(3)).isEqualTo(new MetaReply.Done(5));
-        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(4, List.of("b")));
+        assertThat(only().released()).containsExactly(new ReleasedSubjects(4, List.of("b")));
 
         assertThat(report(9)).isEqualTo(new MetaReply.Done(6));
-        assertThat(only().givenUp()).isEmpty();
+        assertThat(only().released()).isEmpty();
     }
 
     @Test
-    void aReportThatEndsNothingChangesNothing() {
+    void aReportThatClearsNothingChangesNothing() {
         update("a");
         report(3);
 
@@ -66,7 +66,7 @@ class GivenUpTest {
                 .isEqualTo(new MetaReply.Done(4));
     }
 
-    /** The report is no change that the stream's log would need to know. */
+    /** The report isn't a change that the stream's log needs to know about. */
     @Test
     void aReportLeavesTheStreamsRevision() {
         update("a");
@@ -76,7 +76,7 @@ class GivenUpTest {
     }
 
     @Test
-    void theTombstoneOfAStreamHoldsWhatItGaveUp() {
+    void aStreamsTombstoneHoldsItsReleasedSubjects() {
         update("a");
         meta.apply(new MetaCommand.DeleteStream(FIRST));
 
@@ -87,14 +87,14 @@ class GivenUpTest {
     }
 
     @Test
-    void whatIsRememberedIsBounded() {
+    void theNumberOfTrackedSubjectsIsBounded() {
         update(IntStream.range(0, 600).mapToObj(i -> "x." + i).toArray(String[]::new));
         update(IntStream.range(0, 600).mapToObj(i -> "y." + i).toArray(String[]::new));
         update("a");
 
-        assertThat(only().givenUp()).containsExactly(new ReleasedSubjects(5, List.of(">")));
+        assertThat(only().released()).containsExactly(new ReleasedSubjects(5, List.of(">")));
         report(5);
-        assertThat(only().givenUp()).isEmpty();
+        assertThat(only().released()).isEmpty();
     }
 
     private void update(String... subjects) {

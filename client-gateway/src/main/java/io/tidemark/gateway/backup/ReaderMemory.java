@@ -1,27 +1,30 @@
 package io.tidemark.gateway.backup;
 
-/** Bounds what the reader of a backup keeps in memory: a small upload may decompress to any size. One owner at a time. */
-final class KeptBytes {
-    /** About what a kept thing takes beside its content. */
+/** Limits the memory that a backup reader uses, since a small upload may decompress to any size. Not thread-safe. */
+final class ReaderMemory {
+    /** The approximate overhead of each retained object. */
     private static final int OVERHEAD_BYTES = 100;
 
-    /** A Raft entry holds a message whole. */
+    /** A message must fit in a single Raft entry. */
     private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
     private final RestoreMemory memory;
     private long held;
     private long largestPart;
 
-    KeptBytes(RestoreMemory memory) {
+    ReaderMemory(RestoreMemory memory) {
         this.memory = memory;
     }
 
-    /** For what is kept until the restore ends. */
+    /** Reserves memory for an object that is retained until the restore finishes. */
     void add(long bytes) throws BackupException {
         take(bytes + OVERHEAD_BYTES);
     }
 
-    /** Before a block or a message is read, of which one is held at a time: with its compressed form, and its copies. */
+    /**
+     * Reserves memory before a block or message is read. Only one is held at a time, along with its compressed form and
+     * its copies.
+     */
     void passes(long bytes) throws BackupException {
         if (bytes > largestPart) {
             take(4 * (bytes - largestPart));

@@ -17,7 +17,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-final class EntriesTest {
+final class AppendRequestTest {
     private static final ByteString LEADER = ByteString.copyFromUtf8("n1~00000001");
     private static final ByteString FOLLOWER = ByteString.copyFromUtf8("n2~00000002");
 
@@ -32,7 +32,7 @@ final class EntriesTest {
     }
 
     @Test
-    void theFirstEntriesOfALogHaveNoneBefore() throws IOException {
+    void theFirstEntriesOfALogHaveNoPreviousEntry() throws IOException {
         AppendRequest read =
                 AppendRequest.read(payload(entries(null, entry(1, 0, "x")).encode()));
 
@@ -41,7 +41,7 @@ final class EntriesTest {
     }
 
     @Test
-    void ratisIsAskedTheSame() {
+    void theRatisRequestHasTheSameFields() {
         AppendRequest entries = entries(TermIndex.valueOf(3, 41), entry(4, 42, "first"));
 
         AppendEntriesRequestProto request = entries.toRequest();
@@ -55,7 +55,7 @@ final class EntriesTest {
     }
 
     @Test
-    void whatEndsTooEarlyIsRefused() {
+    void aTruncatedPayloadIsRefused() {
         byte[] payload = payload(entries(null, entry(1, 0, "x")).encode());
 
         assertThatThrownBy(() -> AppendRequest.read(Arrays.copyOf(payload, payload.length - 1)))

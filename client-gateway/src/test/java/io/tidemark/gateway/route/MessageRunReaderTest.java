@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class FollowersTest {
+class MessageRunReaderTest {
     private final List<Delivery> received = new ArrayList<>();
     private int inRuns;
 
     @Test
-    void aConsumersMessagesFollowTheFirst() {
+    void aConsumersMessagesAfterTheFirstAreReadAsARun() {
         List<Delivery> sent = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             Bytes headers = Bytes.utf8("NATS/1.0\r\nLong: " + "x".repeat(i * 40) + "\r\n\r\n");
@@ -42,7 +42,7 @@ class FollowersTest {
     }
 
     @Test
-    void whateverFollowsArrivesAsItWasAndInOrder() {
+    void allMessagesArriveUnchangedAndInOrder() {
         SplittableRandom random = new SplittableRandom(1);
         List<Delivery> sent = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {

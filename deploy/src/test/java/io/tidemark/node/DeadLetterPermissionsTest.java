@@ -8,11 +8,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class DeadLetterRightsTest {
+final class DeadLetterPermissionsTest {
     @ParameterizedTest
     @CsvSource({"work, false", "dead.one, false", "dead.>, true", "$JS.API.STREAM.UPDATE.DEAD, true"})
-    void aConsumerWithDeadLettersNeedsTheRightToWriteThere(String allowed, boolean isCreated, @TempDir Path directory)
-            throws IOException {
+    void aConsumerWithDeadLettersNeedsPermissionToPublishThem(
+            String allowed, boolean isCreated, @TempDir Path directory) throws IOException {
         try (RunningNode node = new RunningNode(directory)) {
             String worker =
                     "{user: w, password: pw, permissions: {publish: [\"$JS.API.CONSUMER.>\", \"" + allowed + "\"]}}";

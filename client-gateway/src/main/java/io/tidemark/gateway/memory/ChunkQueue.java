@@ -6,8 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that wait for a connection: small writes are joined into pieces of about one size. Guarded by its owner. */
-public final class Pieces {
+/**
+ * A queue of bytes waiting for a connection. Small writes are joined into pieces of roughly equal size. Guarded by its
+ * owner.
+ */
+public final class ChunkQueue {
     private static final int FIRST_CAPACITY = 1024;
 
     private final int fullBytes;
@@ -15,11 +18,11 @@ public final class Pieces {
     private @Nullable BytesWriter open;
     private int nextCapacity = FIRST_CAPACITY;
 
-    public Pieces(int fullBytes) {
+    public ChunkQueue(int fullBytes) {
         this.fullBytes = fullBytes;
     }
 
-    /** Where the next write goes. */
+    /** The open piece, for the next write. */
     public BytesWriter open() {
         BytesWriter present = open;
         if (present == null) {
@@ -29,12 +32,15 @@ public final class Pieces {
         return present;
     }
 
-    /** True where the next write begins a piece. */
+    /** True if the next write starts a new piece. */
     public boolean isBetween() {
         return open == null;
     }
 
-    /** Ends the open piece where another write like the last might not fit: growing would copy it. True where it did. */
+    /**
+     * Seals the open piece if another write like the last might not fit, since growing would copy it. Returns true if
+     * it was sealed.
+     */
     public boolean sealIfFull(int lastWriteBytes) {
         boolean isFull = open != null && open.size() + lastWriteBytes + lastWriteBytes / 2 > fullBytes;
         if (isFull) {
@@ -43,13 +49,13 @@ public final class Pieces {
         return isFull;
     }
 
-    /** Adds a piece of its own, which isn't copied. */
+    /** Adds the bytes as a separate piece, without copying. */
     public void add(Bytes piece) {
         seal();
         sealed.addLast(piece);
     }
 
-    /** The oldest piece; null where there is none. */
+    /** Removes and returns the oldest piece; null if there is none. */
     public @Nullable Bytes take() {
         if (sealed.isEmpty()) {
             seal();
@@ -57,7 +63,7 @@ public final class Pieces {
         return sealed.pollFirst();
     }
 
-    /** Puts the rest of what was taken back in front. */
+    /** Returns the unused rest of a taken piece to the front of the queue. */
     public void giveBack(Bytes rest) {
         sealed.addFirst(rest);
     }
@@ -75,7 +81,8 @@ public final class Pieces {
         BytesWriter full = open;
         if (full != null) {
             open = null;
-            // The rest behind a full piece says little about what comes next, so the capacity falls slowly.
+            // The small remainder after a full piece predicts little about the next one, so the capacity shrinks
+            // slowly.
             int wanted = Math.max(nextCapacity / 2, Integer.highestOneBit(full.size()) * 2);
             nextCapacity = Math.max(FIRST_CAPACITY, Math.min(fullBytes, wanted));
             sealed.addLast(full.toBytes());

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class TrailingTest {
+final class SpareFollowerBatchingTest {
     private int timers;
     private final SpareFollowerBatching batching = new SpareFollowerBatching(() -> timers++);
 
     @Test
-    void aFollowerThatWasNeededWaitsForNothing() {
+    void aFollowerThatTheQuorumNeededIsNotDelayed() {
         batching.answered(true);
         batching.answered(false);
 
@@ -18,7 +18,7 @@ final class TrailingTest {
     }
 
     @Test
-    void aSpareFollowersEntriesLeaveWhenTheirTimeIsUp() {
+    void aSpareFollowersEntriesAreSentAfterTheDelay() {
         batching.answered(true);
         assertThat(batching.holdsBack(1, 100)).isTrue();
         assertThat(batching.holdsBack(2, 100)).isTrue();
@@ -32,7 +32,7 @@ final class TrailingTest {
     }
 
     @Test
-    void manyOrLargeEntriesLeaveAtOnce() {
+    void manyOrLargeEntriesAreSentImmediately() {
         batching.answered(true);
 
         assertThat(batching.holdsBack(10, 100)).isFalse();

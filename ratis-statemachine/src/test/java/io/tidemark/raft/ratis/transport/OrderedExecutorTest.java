@@ -9,9 +9,9 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-class LaneTest {
-    private final Queue<Runnable> aside = new ArrayDeque<>();
-    private final OrderedExecutor orderedExecutor = new OrderedExecutor(aside::add);
+class OrderedExecutorTest {
+    private final Queue<Runnable> blockingExecutor = new ArrayDeque<>();
+    private final OrderedExecutor orderedExecutor = new OrderedExecutor(blockingExecutor::add);
     private final List<String> ran = new ArrayList<>();
 
     private void run(String name, boolean mayBlock) {
@@ -19,7 +19,7 @@ class LaneTest {
     }
 
     @Test
-    void whatDoesNotBlockRunsAtOnce() {
+    void aNonBlockingTaskRunsImmediately() {
         run("a", false);
         run("b", false);
 
@@ -27,14 +27,14 @@ class LaneTest {
     }
 
     @Test
-    void whatComesBehindATaskThatBlocksKeepsItsPlace() {
+    void tasksAfterABlockingTaskKeepTheirOrder() {
         run("a", true);
         run("b", false);
         run("c", true);
         assertThat(ran).isEmpty();
-        assertThat(aside).hasSize(1);
+        assertThat(blockingExecutor).hasSize(1);
 
-        aside.remove().run();
+        blockingExecutor.remove().run();
 
         assertThat(ran).containsExactly("a", "b", "c");
         run("d", false);
@@ -42,7 +42,7 @@ class LaneTest {
     }
 
     @Test
-    void whatATaskAddsRunsBehindIt() {
+    void aNestedTaskRunsAfterItsSubmitter() {
         orderedExecutor.run(
                 () -> {
                     run("inner", false);
@@ -54,7 +54,7 @@ class LaneTest {
     }
 
     @Test
-    void whatCannotGoAsideRunsAllTheSame() {
+    void aBlockingTaskStillRunsIfTheExecutorRejectsIt() {
         OrderedExecutor closing = new OrderedExecutor(task -> {
             throw new RejectedExecutionException("planned");
         });
