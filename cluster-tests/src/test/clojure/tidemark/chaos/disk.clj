@@ -2,6 +2,7 @@
   "File systems whose power can be cut: an ext4 image, mounted. EXT4_IOC_SHUTDOWN without a flush of the journal leaves on it
   what was synced, and nothing that wasn't."
   (:require [clojure.java.io :as io]
+            [clojure.string :as string]
             [tidemark.chaos.await :as await]
             [tidemark.chaos.shell :as shell])
   (:import (java.io RandomAccessFile)))
@@ -54,14 +55,20 @@ for mount in sys.argv[1:]:
   ^java.io.File [{:keys [at]}]
   (io/file at "filler"))
 
+(defn- until-full!
+  "Runs a program that writes to a disk. It may run out of space, because the node writes to the same disk."
+  [& words]
+  (let [{:keys [exit out]} (apply shell/run "env" "LC_ALL=C" words)]
+    (when-not (or (zero? exit) (string/includes? out "No space left on device"))
+      (throw (ex-info (str (string/join " " words) ": exit " exit ": " (string/trim out)) {})))))
+
 (defn fill!
-  "Takes all room that is left, as another program on the machine would."
+  "Takes all free space, as another program on the machine would."
   [{:keys [at] :as disk}]
   (let [room (- (.getUsableSpace (io/file at)) (* 1024 1024))]
     (when (pos? room)
-      (shell/run! "fallocate" "-l" room (filler disk)))
-    ;; The last blocks: this ends when the disk is full.
-    (shell/run "dd" "if=/dev/zero" "bs=4096" "oflag=append" "conv=notrunc" (str "of=" (filler disk)))))
+      (until-full! "fallocate" "-l" room (filler disk)))
+    (until-full! "dd" "if=/dev/zero" "bs=4096" "oflag=append" "conv=notrunc" (str "of=" (filler disk)))))
 
 (defn unfill!
   "Gives the room back."
