@@ -178,6 +178,10 @@
           <!-- For whole nodes in the tests' JVM; the program "seeds" sets the same. -->
           <argLine>-Xmx2g -Xmn256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=4</argLine>
           <excludedGroups>${tests.excluded}</excludedGroups>
+          <environmentVariables>
+            <!-- Node processes live for seconds, so the optimizing compiler would only compete for the processors. -->
+            <TIDEMARK_JAVA_OPTS>-XX:TieredStopAtLevel=1</TIDEMARK_JAVA_OPTS>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -149,6 +149,17 @@
   (run! #(.destroyForcibly ^Process %) (keep #(process cluster %) places))
   (await-gone! cluster places (await/patient 30)))
 
+(defn await-exit!
+  "Waits until some nodes have exited by themselves."
+  [cluster names]
+  (await-gone! cluster names (await/patient stop-seconds)))
+
+(defn recover
+  "Runs the command `recover` on a node's machine, and returns {:exit :out}."
+  [{:keys [program nodes]} name & arguments]
+  (let [{:keys [enter config]} (nodes name)]
+    (apply shell/run (concat enter [@program "recover" "-c" config] arguments))))
+
 (defn renew!
   "From now on nodes start with the newest program."
   [{:keys [program newest]}]

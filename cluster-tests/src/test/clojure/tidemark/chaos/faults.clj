@@ -49,6 +49,8 @@
    (single "lame-duck" "the same by lame duck mode" {:kind :roll :signal "USR2" :whom :each} :back 60)
    (single "replicas" "one replica, and all again" {:kind :replicas :whom :none} :back 60)
    (single "replace" "a new node joins, the dead leader is removed; and back" {:kind :replace :whom :leader} :seconds 2 :back 90)
+   (single "lose-majority" "the followers are lost; the recovery is interrupted; they come back, and are wiped"
+           {:kind :lose :whom :followers} :seconds 2 :back 120)
    (single "clock-ahead" "the leader's clock jumps a month ahead" {:kind :clock :offset month-seconds :whom :leader} :seconds 6 :back 15)
    (single "clock-back" "the leader's clock jumps a month back" {:kind :clock :offset (- month-seconds) :whom :leader} :seconds 6 :back 15)
    (single "time-zones" "each Java leads, and is given a zone that not all know" {:kind :time-zones :whom :none} :back 30)])
@@ -90,9 +92,9 @@
     fault))
 
 (def listed
-  "In the order of `quick`. A node is replaced last: from then on, new streams prefer to share the groups that it leads, and
+  "In the order of `quick`. Nodes are replaced last: from then on, new streams prefer to share the groups that one node leads, and
   the streams of a fault would share one with each other."
-  (sort-by #(= "replace" (:name %)) (concat singles [(pair "mute" "pause") (pair "kill" "stall")] compounds)))
+  (sort-by #(contains? #{"replace" "lose-majority"} (:name %)) (concat singles [(pair "mute" "pause") (pair "kill" "stall")] compounds)))
 
 (defn named
   "The fault of a name; throws if there is none."

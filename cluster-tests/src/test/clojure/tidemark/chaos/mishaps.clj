@@ -246,6 +246,43 @@
 (defmethod lift! :replace [fault {:keys [cluster] :as context} [name :as struck]]
   (replace! fault context struck (cluster/stand-in cluster name) ((:nodes cluster) name)))
 
+(defn- logged?
+  [{:keys [log]} text]
+  (string/includes? (slurp log) text))
+
+(defn- occurrences
+  [{:keys [log]} text]
+  (count (re-seq (re-pattern text) (slurp log))))
+
+;; The leader survives. It has everything that was acknowledged, so the checkers allow no loss.
+(defmethod missing :lose [_ {:keys [nodes program newest]}]
+  (cond
+    (< (count nodes) 3) "there are fewer than three nodes"
+    (not= @program newest) "the earlier build has no recovery"))
+(defmethod strike! :lose [_ {:keys [cluster]} struck] (cluster/kill! cluster struck))
+(defmethod lift! :lose
+  [{:keys [back]} {:keys [cluster leader] :as context} struck]
+  (let [survivor ((:nodes cluster) leader)
+        forced #(occurrences survivor "members forced")
+        before (forced)
+        confirm #(cluster/recover cluster leader "--lost" (string/join "," struck) "--confirm")
+        ;; The command is refused until the leader has noticed that it is alone.
+        attempt (future (loop [tries 20]
+                          (let [answer (confirm)]
+                            (if (and (pos? tries) (= before (forced))) (recur (dec tries)) answer))))]
+    (await/until! "the recovery has begun" back #(< before (forced)) #(deref attempt 0 "no answer"))
+    (cluster/kill! cluster [leader])
+    @attempt
+    (start! context [leader])
+    (await/until! "the recovery is repeated" back #(zero? (:exit (confirm))) #(:out (cluster/recover cluster leader)))
+    (start! context struck)
+    (cluster/await-exit! cluster struck)
+    (doseq [node (cluster/nodes cluster struck)]
+      (when-not (logged? node "This node was declared lost")
+        (throw (ex-info (str (:name node) " doesn't say why it exits") {})))
+      (wipe! (:data node)))
+    (start! context struck)))
+
 (def ^:private bulk-bytes 65536)
 (def ^:private bulk-messages 1200)
 (def ^:private bulk-threads 8)

@@ -304,18 +304,26 @@ class ClusterStoriesIT {
     void aReplicaThatIsBeingMovedAwayIsUnhealthyWithoutALeader() throws Exception {
         try (Connection connection = cluster.connect(cluster.node("n1"))) {
             cluster.create(connection, config("PAIR", 2));
-            TestNode leaving = cluster.node(cluster.leader(connection, "PAIR"));
-            TestNode other = cluster.node(connection
+            TestNode leader = cluster.node(cluster.leader(connection, "PAIR"));
+            TestNode follower = cluster.node(connection
                     .jetStreamManagement()
                     .getStreamInfo("PAIR")
                     .getClusterInfo()
                     .getReplicas()
                     .get(0)
                     .getName());
-            other.kill();
+            boolean followerLeadsMeta = cluster.monitor(leader, "/jsz")
+                    .path("meta_cluster")
+                    .path("leader")
+                    .asText()
+                    .equals(follower.name());
+            TestNode leaving = followerLeadsMeta ? follower : leader;
+            TestNode other = followerLeadsMeta ? leader : follower;
             try (Connection operator = cluster.connect(leaving)) {
+                // The meta leader doesn't notice a pause at once. After a kill, it would refuse the move.
+                other.signal("STOP");
                 cluster.until("the move has begun", () -> removesPeer(operator, "PAIR", leaving));
-
+                other.kill();
                 cluster.until(
                         "the replica says that it has no leader",
                         () -> cluster.monitor(leaving, "/healthz?account=%24G&stream=PAIR")
@@ -324,6 +332,7 @@ class ClusterStoriesIT {
                                 .contains("no leader"));
                 assertThat(cluster.isHealthy(leaving)).isFalse();
             } finally {
+                other.kill();
                 other.start();
                 cluster.nodes().forEach(cluster::awaitHealthy);
             }

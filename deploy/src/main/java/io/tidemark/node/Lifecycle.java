@@ -69,9 +69,10 @@ final class Lifecycle {
         started.complete(null);
         Backend backend = node.backend();
         if (backend != null) {
-            backend.store()
-                    .ifPresent(store ->
-                            store.needsRestart().thenAccept(reason -> run("restart", () -> restart(reason))));
+            backend.store().ifPresent(store -> {
+                store.needsRestart().thenAccept(reason -> run("restart", () -> restart(reason)));
+                store.declaredLost().thenAccept(message -> run("declared-lost", () -> exitAsLost(message)));
+            });
         }
         memory.await(exitStatus).ifPresent(lack -> abandon(memory, lack));
         return exitStatus.join();
@@ -151,6 +152,20 @@ final class Lifecycle {
             LOG.warn("The store couldn't be closed cleanly: {}", failed.toString());
         }
         exitStatus.complete(shutdownRequested.get() ? 0 : START_AGAIN);
+    }
+
+    /** The Raft groups stop first, so that the node acknowledges nothing more. */
+    private void exitAsLost(String message) {
+        LOG.error(message);
+        shutdownRequested.set(true);
+        if (!requestShutdown.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            node.abandon(message, () -> {});
+        } finally {
+            exitStatus.complete(1);
+        }
     }
 
     private void abandon(MemoryWatch memory, String lack) {

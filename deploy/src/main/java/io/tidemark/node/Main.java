@@ -8,10 +8,15 @@ import io.tidemark.node.process.Logs;
 import io.tidemark.node.process.MemoryWatch;
 import io.tidemark.node.process.StartException;
 import io.tidemark.node.process.Version;
+import io.tidemark.node.recovery.BackupCommand;
+import io.tidemark.node.recovery.CommandException;
+import io.tidemark.node.recovery.RecoverCommand;
 import io.tidemark.stream.model.ApiLevel;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 
 /**
@@ -49,7 +54,8 @@ public final class Main {
         } catch (CommandLine.UsageException usage) {
             err.println(usage.getMessage());
             out.print(CommandLine.usage(PROGRAM));
-            return 0;
+            // nats-server exits with 0 here, but a script must not take a mistyped recovery for a successful one.
+            return Stream.of(arguments).anyMatch(List.of("recover", "backup")::contains) ? 1 : 0;
         }
         String word = commandLine.words().isEmpty() ? "" : commandLine.words().get(0);
         if (commandLine.has("v") || word.equals("version")) {
@@ -62,14 +68,23 @@ public final class Main {
             return 0;
         }
         try {
-            if (!word.isEmpty()) {
-                throw new ConfigException("unrecognized command: \"" + word + "\"");
-            }
-            return serve(commandLine, err);
-        } catch (ConfigException mistake) {
+            return switch (word) {
+                case "" -> serve(commandLine, err);
+                case "recover" ->
+                    new RecoverCommand(commandLine, readForCommand(commandLine), List.of(arguments), out).run();
+                case "backup" -> new BackupCommand(commandLine, readForCommand(commandLine), out).run();
+                default -> throw new ConfigException("unrecognized command: \"" + word + "\"");
+            };
+        } catch (ConfigException | CommandException mistake) {
             err.println(PROGRAM + ": " + mistake.getMessage());
             return 1;
         }
+    }
+
+    /** A command logs only errors, and never into the node's log file. */
+    private static NodeConfig readForCommand(CommandLine commandLine) {
+        Logs.configureForCommand();
+        return NodeConfig.read(commandLine, System.getenv(), NodeConfig.Defaults.STORE);
     }
 
     private static int serve(CommandLine commandLine, PrintStream err) {

@@ -149,6 +149,12 @@ final class Node implements AutoCloseable {
         if (backend != null) {
             readiness.await(backend::missingNeighbours, NEIGHBOURS_TIMEOUT);
             readiness.await(backend::missingStreams, STREAMS_TIMEOUT);
+            backend.store()
+                    .map(StoreStack::declaredLost)
+                    .filter(CompletableFuture::isDone)
+                    .ifPresent(lost -> {
+                        throw new StartException(lost.join());
+                    });
         }
         if (readiness.isCancelled()) {
             return;

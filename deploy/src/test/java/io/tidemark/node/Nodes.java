@@ -1,6 +1,7 @@
 package io.tidemark.node;
 
 import io.tidemark.node.backend.HostFactory;
+import io.tidemark.node.backend.StoreStack;
 import io.tidemark.node.config.CommandLine;
 import io.tidemark.raft.ratis.RatisHost;
 import java.nio.file.Path;
@@ -69,6 +70,16 @@ final class Nodes implements AutoCloseable {
             routes.add("nats://" + Objects.requireNonNull(node.backend()).routeListener());
         }
         return String.join(",", routes);
+    }
+
+    /** Closes the node without a transfer of leadership. */
+    void kill(Node node) {
+        running.values().remove(node);
+        node.abandon("stopped by a test", () -> {});
+    }
+
+    static StoreStack store(Node node) {
+        return Objects.requireNonNull(node.backend()).store().orElseThrow();
     }
 
     /** Names of the nodes that this one has a link to. */

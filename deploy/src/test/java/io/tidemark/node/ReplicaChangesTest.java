@@ -1,8 +1,14 @@
 package io.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.tidemark.raft.Peer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -19,13 +25,14 @@ class ReplicaChangesTest {
     private int published;
 
     private Node first;
+    private Node last;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         nodes = new Nodes(directory);
         first = nodes.start("a");
         nodes.start("b", "--routes", Nodes.routes(first));
-        nodes.start("c", "--routes", Nodes.routes(first));
+        last = nodes.start("c", "--routes", Nodes.routes(first));
         client = new Client(first);
     }
 
@@ -111,6 +118,55 @@ class ReplicaChangesTest {
 
         assertThat(client.request("$JS.API.STREAM.UPDATE.S", stream(1))).doesNotContain("\"error\"");
         publish();
-        assertThat(awaitReplicas(0)).contains("\"messages\":" + published, "\"first_seq\":1");
+        assertThat(awaitReplicas(0))
+                .contains("\"messages\":" + published, "\"first_seq\":1", "\"leader\":\"" + next + "\"");
+    }
+
+    @Test
+    void stepDownsReachEveryReplica() {
+        Nodes.ask(client, "$JS.API.STREAM.CREATE.S", stream(3), answer -> !answer.contains("\"error\""));
+        Set<String> leaders = new HashSet<>();
+        for (int turn = 0; turn < 6 && leaders.size() < 3; turn++) {
+            leaders.add(leader(awaitReplicas(2)));
+            Nodes.ask(client, "$JS.API.STREAM.LEADER.STEPDOWN.S", "", answer -> answer.contains("\"success\":true"));
+        }
+
+        assertThat(leaders).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void aLeavingNodeGetsNoNewStreamsAndDoesNotPreventScaling() {
+        Nodes.ask(
+                client,
+                "$JS.API.STREAM.CREATE.UP",
+                "{\"name\":\"UP\",\"num_replicas\":3}",
+                answer -> !answer.contains("\"error\""));
+        Nodes.ask(client, "$JS.API.STREAM.CREATE.S", stream(1), answer -> !answer.contains("\"error\""));
+        await().atMost(Duration.ofSeconds(90))
+                .until(() -> Nodes.store(first).meta().image().nodes().values().stream()
+                        .allMatch(node -> node.raft().kind() == Peer.Kind.VOTER));
+        Objects.requireNonNull(last.backend()).leave();
+        await().atMost(Duration.ofSeconds(90))
+                .until(() -> Objects.requireNonNull(first.backend())
+                        .routes()
+                        .orElseThrow()
+                        .metaLink()
+                        .leaving()
+                        .contains("c"));
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(Nodes.ask(
+                            client,
+                            "$JS.API.STREAM.CREATE.N" + i,
+                            "{\"name\":\"N" + i + "\"}",
+                            answer -> !answer.contains("\"error\"")))
+                    .doesNotContain("\"leader\":\"c\"");
+        }
+        nodes.stop(last);
+
+        Nodes.ask(client, "$JS.API.STREAM.UPDATE.S", stream(3), answer -> !answer.contains("\"error\""));
+        publish();
+        assertThat(client.request("$JS.API.CONSUMER.PEER.REMOVE.S.C", "{\"peer\":\"b\"}"))
+                .contains("consumer_remove_peer_response", "10014");
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.meta;
 
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.command.MetaRequest;
 import io.tidemark.meta.command.MetaResponse;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
@@ -87,10 +88,17 @@ final class CommandIntake {
         claims = new AccountReservationCheck(self, images);
     }
 
-    /** Validates and completes the command, and proposes it if it passes. */
+    /**
+     * Validates and completes the command, and proposes it if it passes.
+     *
+     * @param asker see {@link MetaRequest.Propose}
+     */
     CompletableFuture<MetaResponse> propose(Group<MetaCommand, MetaReply> member, MetaCommand command, String asker) {
         Supplier<CompletableFuture<MetaResponse>> proposal = () -> complete(member, command, asker);
         MetaCommand inner = command.unwrapped();
+        if (OfflineStreams.isChanged(image(), live(), inner)) {
+            return refusal(JetStreamApiError.STREAM_OFFLINE.rejected());
+        }
         if (inner instanceof MetaCommand.CreateStream create) {
             boolean isNew =
                     image().stream(create.account(), create.config().name()).isEmpty();
@@ -145,10 +153,10 @@ final class CommandIntake {
                     new MetaReply.Refused(StoreLimits.exceeded(update.config().storage()))));
         }
         if (command.unwrapped() instanceof MetaCommand.UpdateStream update) {
-            return updated(member, command, update, reserving);
+            return updated(member, command, update, asker, reserving);
         }
         if (command.unwrapped() instanceof MetaCommand.PlaceStream place) {
-            return placed(member, command, place, reserving);
+            return placed(member, command, place, "", reserving);
         }
         if (command.unwrapped() instanceof MetaCommand.PutNode put) {
             return takenIn(member, put.node()).map(CommandIntake::now).orElseGet(() -> proposed(member, command));
@@ -176,14 +184,14 @@ final class CommandIntake {
         Optional<List<PeerId>> peers = image().stream(
                         create.account(), create.config().name())
                 .map(StreamAssignment::peers)
-                .or(() -> Placement.choose(image(), live(), heeded(create.config()), asker, policy));
+                .or(() -> Placement.choose(image(), staying(), heeded(create.config()), asker, policy));
         if (peers.isEmpty() && mayGather(create.config())) {
             return notYet(create.config());
         }
         if (peers.isEmpty()) {
             return now(new MetaResponse.Replied(new MetaReply.Refused(tooFewNodes(create.config()))));
         }
-        GroupId joins = SharedGroups.choose(image(), live(), heeded(create.config()), peers.get(), policy)
+        GroupId joins = SharedGroups.choose(image(), staying(), heeded(create.config()), peers.get(), policy)
                 .orElse(null);
         boolean isNew = image().stream(create.account(), create.config().name()).isEmpty();
         List<PeerId> carriers = joins == null
@@ -227,6 +235,7 @@ final class CommandIntake {
             Group<MetaCommand, MetaReply> member,
             MetaCommand command,
             MetaCommand.UpdateStream update,
+            String leader,
             long reserving) {
         StreamConfig next = update.config();
         StreamConfig before = find(update.id()).map(StreamAssignment::config).orElse(next);
@@ -245,11 +254,15 @@ final class CommandIntake {
             return proposed(member, command);
         }
         Move.MoveTarget target = new Move.MoveTarget(scales ? Move.Cause.SCALE : Move.Cause.RELOCATION, "");
-        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, target), reserving);
+        return placed(member, command, new MetaCommand.PlaceStream(update.id(), next, target), leader, reserving);
     }
 
     private CompletableFuture<MetaResponse> placed(
-            Group<MetaCommand, MetaReply> member, MetaCommand command, MetaCommand.PlaceStream place, long reserving) {
+            Group<MetaCommand, MetaReply> member,
+            MetaCommand command,
+            MetaCommand.PlaceStream place,
+            String leader,
+            long reserving) {
         StreamAssignment stream = find(place.id()).orElse(null);
         if (stream == null) {
             return refusal(JetStreamApiError.STREAM_NOT_FOUND.rejected());
@@ -270,7 +283,7 @@ final class CommandIntake {
             return stillMoving();
         }
         StreamConfig config = Objects.requireNonNullElse(place.config(), stream.config());
-        List<PeerId> peers = Placement.change(image(), live(), stream, heeded(config), target, policy)
+        List<PeerId> peers = Placement.change(image(), staying(), stream, heeded(config), target, leader, policy)
                 .orElse(null);
         if (peers == null) {
             return noPeers(stream, config, target);
@@ -442,10 +455,18 @@ final class CommandIntake {
         return mode == MetaGroup.Mode.STANDALONE ? config.withPlacement(StreamPlacement.ANYWHERE) : config;
     }
 
-    private Set<String> live() {
+    /** The names of the reachable nodes, including this one. */
+    Set<String> live() {
         Set<String> live = new HashSet<>(link.connected());
         live.add(self.get().node());
         return live;
+    }
+
+    /** The live nodes that aren't shutting down. */
+    private Set<String> staying() {
+        Set<String> staying = live();
+        staying.removeAll(link.leaving());
+        return staying;
     }
 
     private MetaImage image() {

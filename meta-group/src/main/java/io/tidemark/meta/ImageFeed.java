@@ -52,10 +52,7 @@ final class ImageFeed {
         thread.execute(() -> accept(MetaImage.EMPTY));
     }
 
-    /**
-     * Any thread. Completes on the meta thread once the image has the revision; a caller that stops waiting cancels the
-     * future.
-     */
+    /** Any thread. Completes on the meta thread once the image has the revision. */
     CompletableFuture<Long> reaches(long revision) {
         return shows(next -> next.revision() >= revision).thenApply(MetaImage::revision);
     }

@@ -49,6 +49,11 @@ final class MetaChanges implements MetaClient {
     }
 
     @Override
+    public boolean isOffline(StreamAssignment stream) {
+        return member.isOffline(stream);
+    }
+
+    @Override
     public CompletableFuture<Long> caughtUp() {
         return member.caughtUp();
     }
@@ -63,8 +68,11 @@ final class MetaChanges implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
-        return onStream(account, config.name(), found -> updateStream(found.id(), config));
+    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config, String leader) {
+        return onStream(
+                account,
+                config.name(),
+                found -> member.submit(once(randomId(), new MetaCommand.UpdateStream(found.id(), config)), leader));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tidemark.meta;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.image.Successor;
@@ -29,6 +30,9 @@ public interface MetaClient {
     /** True once the image has caught up with the leader's at least once since this node started. */
     boolean isCurrent();
 
+    /** Whether this node can reach no majority of the stream's replicas. */
+    boolean isOffline(StreamAssignment stream);
+
     /**
      * Completes with the image's revision once the image is at least as new as the leader's was at some point after the
      * call.
@@ -39,7 +43,12 @@ public interface MetaClient {
     CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams);
 
     /** Validates the change against the current state, and applies it. */
-    CompletableFuture<MetaReply> updateStream(String account, StreamConfig config);
+    default CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
+        return updateStream(account, config, "");
+    }
+
+    /** @param leader name of the stream's leader, which keeps its replica if the replica count is lowered */
+    CompletableFuture<MetaReply> updateStream(String account, StreamConfig config, String leader);
 
     CompletableFuture<MetaReply> updateStream(StreamId stream, StreamConfig config);
 

@@ -8,6 +8,7 @@ import io.tidemark.meta.command.MetaRequest;
 import io.tidemark.meta.command.MetaResponse;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.state.MetaStateMachine;
 import io.tidemark.meta.state.MetaTables;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -192,8 +194,17 @@ public final class MetaGroup {
 
     /** The same for a node that isn't in the image yet; {@code others} supplies the peers to contact. */
     public CompletableFuture<MetaReply> submit(MetaCommand command, Supplier<List<PeerId>> others) {
-        Submission submission =
-                new Submission(new MetaRequest.Propose(command, self().node()), this, link, thread, others);
+        return submit(new MetaRequest.Propose(command, self().node()), others);
+    }
+
+    /** The same for an update of a stream that should keep its leader. */
+    CompletableFuture<MetaReply> submit(MetaCommand command, String leader) {
+        return submit(new MetaRequest.Propose(command, leader), this::connectedPeers);
+    }
+
+    private CompletableFuture<MetaReply> submit(MetaRequest.Propose request, Supplier<List<PeerId>> others) {
+        MetaCommand command = request.command();
+        Submission submission = new Submission(request, this, link, thread, others);
         return submission
                 .start()
                 .thenApply(response -> validate(command, ((MetaResponse.Replied) response).reply(), submission))
@@ -219,6 +230,11 @@ public final class MetaGroup {
     /** Calls {@code listener} with the current image and then with each new one, in order, on one thread. */
     public void watch(Consumer<MetaImage> listener) {
         feed.watch(listener);
+    }
+
+    /** Completes on the meta thread once the image meets the condition. A caller that stops waiting completes the future. */
+    public CompletableFuture<MetaImage> shows(Predicate<MetaImage> condition) {
+        return feed.shows(condition);
     }
 
     /** Handles a request to this node's member, local or remote. */
@@ -299,8 +315,13 @@ public final class MetaGroup {
         return new MetaResponse.Unavailable(refusal.reason(), String.valueOf(refusal.getMessage()), refusal.leader());
     }
 
-    /** If a delete finds nothing after an attempt with an unknown outcome, that attempt succeeded. */
+    /**
+     * If a delete finds nothing after an attempt with an unknown outcome, that attempt succeeded. If a retry finds the stream offline, the outcome is still unknown.
+     */
     private MetaReply validate(MetaCommand command, MetaReply reply, Submission submission) {
+        if (submission.outcomeUnknown() && reply.isRefusedWith(JetStreamApiError.STREAM_OFFLINE)) {
+            throw new UnavailableException(Reason.UNKNOWN_OUTCOME, "the stream has gone offline");
+        }
         boolean deletes = Set.of(MetaCommand.Kind.DELETE_STREAM, MetaCommand.Kind.DELETE_CONSUMER)
                 .contains(command.unwrapped().kind());
         return deletes
@@ -309,6 +330,11 @@ public final class MetaGroup {
                                 || reply.isRefusedWith(JetStreamApiError.CONSUMER_NOT_FOUND))
                 ? new MetaReply.Done(image().revision())
                 : reply;
+    }
+
+    /** See {@link MetaClient#isOffline}. */
+    boolean isOffline(StreamAssignment stream) {
+        return OfflineStreams.isOffline(stream.replicas(), intake.live());
     }
 
     /** See {@link MetaClient#isCurrent}. */

@@ -18,4 +18,9 @@ public interface MetaLink {
 
     /** The connected nodes that have a store, and so belong to the meta group or are about to join it. */
     Set<String> storing();
+
+    /** The names of the nodes that have announced their shutdown, possibly including this one. */
+    default Set<String> leaving() {
+        return Set.of();
+    }
 }

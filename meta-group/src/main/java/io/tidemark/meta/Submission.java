@@ -35,6 +35,7 @@ final class Submission {
     private @Nullable PeerId hint;
     private int turn;
     private boolean outcomeUnknown;
+    private boolean isAttempting;
     private String lastReason = "no meta leader";
 
     Submission(
@@ -71,6 +72,7 @@ final class Submission {
         if (answer.isDone()) {
             return;
         }
+        isAttempting = true;
         CompletableFuture<MetaResponse> attempt = offer();
         thread.schedule(
                 () -> attempt.completeExceptionally(
@@ -111,6 +113,7 @@ final class Submission {
     }
 
     private void answered(@Nullable MetaResponse response, @Nullable Throwable failure) {
+        isAttempting = false;
         if (failure != null) {
             UnavailableException refusal = MetaGroup.unavailable(failure);
             if (refusal == null) {
@@ -134,7 +137,8 @@ final class Submission {
     }
 
     private void expire() {
-        Reason reason = outcomeUnknown ? Reason.UNKNOWN_OUTCOME : Reason.DEADLINE;
+        boolean mayCommit = request instanceof MetaRequest.Propose && (outcomeUnknown || isAttempting);
+        Reason reason = mayCommit ? Reason.UNKNOWN_OUTCOME : Reason.NOT_LEADER;
         answer.completeExceptionally(new UnavailableException(reason, lastReason));
     }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
 import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.memory.MemoryStore;
@@ -41,6 +43,7 @@ class FormerOwnersTest {
         node.joinedCluster().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         for (String other : List.of("n2", "n3", "n4")) {
             answer(node.meta().submit(new MetaCommand.PutNode(Samples.node(other))));
+            node.connected.add(other);
         }
     }
 
@@ -56,6 +59,23 @@ class FormerOwnersTest {
         CompletableFuture<MetaReply> deleted = node.meta().client().deleteStream(ACCOUNT, "A");
 
         waitsUntilStopped(deleted, 1);
+    }
+
+    @Test
+    void changesToAStreamWithoutARunningMajorityAreRefusedBeforeTheyAreCommitted() throws Exception {
+        create(1, stream("A", "a"));
+        node.connected.removeAll(List.of("n2", "n3"));
+        StreamAssignment before = node.meta().image().stream(1).orElseThrow();
+        MetaClient client = node.meta().client();
+
+        for (CompletableFuture<MetaReply> change : List.of(
+                client.updateStream(ACCOUNT, stream("A", "b")),
+                client.putConsumer(ACCOUNT, "A", Samples.consumer("C"), MetaCommand.PutConsumer.Action.CREATE, -1),
+                client.move(ACCOUNT, "A", new Move.MoveTarget(Move.Cause.PEER_REMOVAL, "n2")),
+                client.deleteStream(ACCOUNT, "A"))) {
+            assertThat(answer(change)).isEqualTo(new MetaReply.Refused(JetStreamApiError.STREAM_OFFLINE.rejected()));
+        }
+        assertThat(node.meta().image().stream(1)).contains(before);
     }
 
     @Test

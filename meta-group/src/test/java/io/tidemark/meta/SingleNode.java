@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class SingleNode implements MetaLink, Neighbours, StreamHosting, AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    /** The nodes that count as linked; calls to them fail. */
+    final Set<String> connected = ConcurrentHashMap.newKeySet();
+
     private final LocalHost host;
     private final MetaGroup meta;
     private final CompletableFuture<Void> joined;
@@ -87,7 +91,7 @@ public final class SingleNode implements MetaLink, Neighbours, StreamHosting, Au
 
     @Override
     public Set<String> connected() {
-        return Set.of();
+        return connected;
     }
 
     @Override

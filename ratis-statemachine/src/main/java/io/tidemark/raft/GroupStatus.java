@@ -1,5 +1,6 @@
 package io.tidemark.raft;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -16,7 +17,7 @@ public record GroupStatus(
     }
 
     /**
-     * An up-to-date voter that can take over leadership from the given leader.
+     * An up-to-date voter that can take over leadership from the given leader. Voters take turns in the order of their ids.
      *
      * @param isWanted selects the eligible members
      */
@@ -27,7 +28,8 @@ public record GroupStatus(
                         && !member.peer().id().equals(leader)
                         && isWanted.test(member.peer().id()))
                 .map(member -> member.peer().id())
-                .findFirst();
+                .min(Comparator.comparing((PeerId peer) -> peer.compareTo(leader) < 0)
+                        .thenComparing(Comparator.naturalOrder()));
     }
 
     /**

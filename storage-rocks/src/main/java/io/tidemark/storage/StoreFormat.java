@@ -21,6 +21,7 @@ import java.util.Properties;
  *    nodes report their capacity; tables have versions; each entry carries its feature level
  * 7  the meta group records which groups were seeded; entries have more header fields and carry time zone rules
  *    replicas store a running checksum, and the scrub stores its progress
+ *    the meta group records lost nodes and recoveries; a directory may hold a fence
  * </pre>
  */
 public final class StoreFormat {

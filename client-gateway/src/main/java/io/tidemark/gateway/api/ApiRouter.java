@@ -18,6 +18,8 @@ import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.recovery.proto.RecoveryProto.Report;
+import io.tidemark.meta.recovery.proto.RecoveryProto.Request;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +87,15 @@ public final class ApiRouter {
         registerSystem();
     }
 
+    /** Answers {@code META.RESCUE} with this function. Call before the first request. */
+    public void recoverWith(Function<Request, CompletableFuture<Report>> recovery) {
+        registerSystem(
+                "META.RESCUE",
+                0,
+                "meta_rescue_response",
+                new RescueApi(recovery, services.server(), advisories)::rescue);
+    }
+
     /** Creates the state for one event loop, to be used only on that loop. */
     public ApiLoop newLoop(FrameOperations frames) {
         return new ApiLoop(
@@ -134,13 +146,27 @@ public final class ApiRouter {
         register("STREAM.LIST", 0, 0, "stream_list_response", ErrorFields.STREAMS, streams::list);
         register("STREAM.INFO", 1, 1, "stream_info_response", ErrorFields.PAGE, streams::info);
         register("STREAM.DELETE", 1, 1, "stream_delete_response", ErrorFields.NONE, streams::delete);
-        register("STREAM.PURGE", 1, 1, "stream_purge_response", ErrorFields.PURGED, streams::purge);
+        register("STREAM.PURGE", 1, 1, "stream_purge_response", ErrorFields.PURGED, online(streams::purge));
         register("STREAM.MSG.GET", 1, 1, "stream_msg_get_response", ErrorFields.NONE, messages::get);
-        register("STREAM.MSG.DELETE", 1, 1, "stream_msg_delete_response", ErrorFields.NONE, messages::delete);
+        register("STREAM.MSG.DELETE", 1, 1, "stream_msg_delete_response", ErrorFields.NONE, online(messages::delete));
         register("STREAM.SNAPSHOT", 1, 1, "stream_snapshot_response", ErrorFields.NONE, backups::snapshot);
         register("STREAM.RESTORE", 1, 1, "stream_restore_response", ErrorFields.DELIVER_SUBJECT, backups::restore);
         register("STREAM.PEER.REMOVE", 1, 1, "stream_remove_peer_response", ErrorFields.NONE, clusters::removePeer);
         register("STREAM.PEER.EVACUATE", 1, 1, "stream_evacuate_peer_response", ErrorFields.NONE, clusters::removePeer);
+        register(
+                "CONSUMER.PEER.REMOVE",
+                2,
+                2,
+                "consumer_remove_peer_response",
+                ErrorFields.NONE,
+                clusters::removeConsumerPeer);
+        register(
+                "CONSUMER.PEER.EVACUATE",
+                2,
+                2,
+                "consumer_evacuate_peer_response",
+                ErrorFields.NONE,
+                clusters::removeConsumerPeer);
         register("STREAM.CANCEL_MOVE", 1, 1, "stream_cancel_move_response", ErrorFields.NONE, clusters::cancelMove);
         register(
                 "STREAM.LEADER.STEPDOWN",
@@ -168,8 +194,8 @@ public final class ApiRouter {
         register("CONSUMER.INFO", 2, 2, "consumer_info_response", ErrorFields.NONE, consumers::info);
         register("CONSUMER.DELETE", 2, 2, "consumer_delete_response", ErrorFields.NONE, consumers::delete);
         register("CONSUMER.PAUSE", 2, 2, "consumer_pause_response", ErrorFields.PAUSE, consumers::pause);
-        register("CONSUMER.UNPIN", 2, 2, "consumer_unpin_response", ErrorFields.NONE, consumers::unpin);
-        register("CONSUMER.RESET", 2, 2, "consumer_reset_response", ErrorFields.RESET, consumers::reset);
+        register("CONSUMER.UNPIN", 2, 2, "consumer_unpin_response", ErrorFields.NONE, online(consumers::unpin));
+        register("CONSUMER.RESET", 2, 2, "consumer_reset_response", ErrorFields.RESET, online(consumers::reset));
         register(
                 "CONSUMER.LEADER.STEPDOWN",
                 2,
@@ -188,7 +214,7 @@ public final class ApiRouter {
                 current(call -> streams.deleteAll(call.inNamedAccount())));
         if (services.server().isClustered()) {
             registerSystem("META.LEADER.STEPDOWN", 0, "meta_leader_stepdown_response", current(clusters::stepDownMeta));
-            registerSystem("META.RESCUE", 0, "meta_rescue_response", clusters::rescue);
+
             registerSystem("SERVER.REMOVE", 0, "meta_server_remove_response", current(clusters::removeServer));
             registerSystem("SERVER.EVACUATE", 0, "meta_server_evacuate_response", current(clusters::evacuateServer));
             registerSystem("ACCOUNT.STREAM.MOVE", 2, "stream_update_response", inNamedAccount(clusters::move));
@@ -358,6 +384,16 @@ public final class ApiRouter {
         return call -> services.meta().caughtUp().thenCompose(revision -> operation.answer(call));
     }
 
+    /** Wraps a change that goes straight to the stream's log, so that it is refused while the stream is offline. */
+    private Operation online(Operation operation) {
+        return call -> {
+            StreamAssignment stream = index.find(call.account(), call.streamName());
+            return stream != null && services.meta().isOffline(stream)
+                    ? call.refused(JetStreamApiError.STREAM_OFFLINE)
+                    : operation.answer(call);
+        };
+    }
+
     private static CompletableFuture<ApiResponse> done(ApiResponse answer) {
         return CompletableFuture.completedFuture(answer);
     }
@@ -367,7 +403,10 @@ public final class ApiRouter {
         if (!(cause instanceof UnavailableException)) {
             LOG.error("API request failed subject={}", call.request().subject(), cause);
         }
-        return call.failure(JetStreamApiError.SYSTEM_UNAVAILABLE);
+        boolean hasNotHappened = call.operation().isRead()
+                || cause instanceof UnavailableException unavailable && unavailable.certainlyNotProposed();
+        return call.failure(
+                hasNotHappened ? JetStreamApiError.SYSTEM_UNAVAILABLE.rejected() : StatusFetcher.OUTCOME_UNKNOWN);
     }
 
     private void finish(ApiCall call, ApiResponse answer) {

@@ -9,6 +9,7 @@ import io.tidemark.gateway.json.api.ClusterRequestJson;
 import io.tidemark.gateway.json.api.ClusterRequestJson.ClusterRequest;
 import io.tidemark.gateway.json.api.ClusterRequestJson.MoveRequest;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
 import io.tidemark.raft.PeerId;
@@ -84,7 +85,7 @@ final class ClusterApi {
             }
             return stream.peers().stream()
                     .map(PeerId::node)
-                    .filter(node -> hasExactSubscription(node, request.peer()))
+                    .filter(node -> isNamed(node, request.peer()))
                     .findFirst()
                     .map(node -> services.meta().move(stream.id(), new Move.MoveTarget(Move.Cause.PEER_REMOVAL, node)))
                     .orElseGet(() -> refused(JetStreamApiError.PEER_NOT_MEMBER));
@@ -140,6 +141,20 @@ final class ClusterApi {
 
     /** System account only. Removes the node permanently; other nodes take over its replicas. */
     CompletableFuture<ApiResponse> removeServer(ApiCall call) {
+        return call.with(
+                ClusterRequestJson.read(call.body()),
+                request -> wasDeclaredLost(request) ? answered(call, new MetaReply.Done(0)) : removeMember(call));
+    }
+
+    /** A script for nats-server removes the lost servers after a rescue, which has already removed them here. */
+    private boolean wasDeclaredLost(ClusterRequest request) {
+        MetaImage image = services.meta().image();
+        String wanted = request.peerId().isEmpty() ? request.peer() : request.peerId();
+        return image.recoveries().lost().stream()
+                .anyMatch(peer -> isNamed(peer.node(), wanted) && !image.nodes().containsKey(peer.node()));
+    }
+
+    private CompletableFuture<ApiResponse> removeMember(ApiCall call) {
         return ofServer(
                 call,
                 node -> services.meta().removeNode(node).thenApply(reply -> {
@@ -168,12 +183,16 @@ final class ClusterApi {
         });
     }
 
-    /**
-     * System account only. Always refused: a minority can't know which entries the majority committed, so the quorum is
-     * never lowered.
-     */
-    CompletableFuture<ApiResponse> rescue(ApiCall call) {
-        return call.refused(JetStreamApiError.RESCUE_NOT_APPLIED.with("lowering the quorum is not supported"));
+    /** A consumer has no peers of its own. */
+    CompletableFuture<ApiResponse> removeConsumerPeer(ApiCall call) {
+        return ofStream(
+                call,
+                request -> stream -> CompletableFuture.completedFuture(
+                        new MetaReply.Refused(
+                                request.peer().isEmpty()
+                                        ? JetStreamApiError.BAD_REQUEST.rejected()
+                                        : JetStreamApiError.PEER_REMAP.with(
+                                                "CONSUMER.PEER.REMOVE and CONSUMER.PEER.EVACUATE are not supported, because a consumer runs on its stream's peers: remove the peer from the stream"))));
     }
 
     private CompletableFuture<ApiResponse> ofServer(
@@ -181,7 +200,7 @@ final class ClusterApi {
         return call.with(ClusterRequestJson.read(call.body()), request -> {
             String wanted = request.peerId().isEmpty() ? request.peer() : request.peerId();
             return services.meta().image().nodes().values().stream()
-                    .filter(node -> hasExactSubscription(node.name(), wanted))
+                    .filter(node -> isNamed(node.name(), wanted))
                     .findFirst()
                     .map(node -> action.apply(node.raft().id()))
                     .orElseGet(() -> refused(
@@ -208,7 +227,7 @@ final class ClusterApi {
     }
 
     /** A request may identify a node by its name or by the peer id that responses show. */
-    private static boolean hasExactSubscription(String node, String wanted) {
+    private static boolean isNamed(String node, String wanted) {
         return node.equals(wanted) || ShortHash.of(node).equals(wanted);
     }
 

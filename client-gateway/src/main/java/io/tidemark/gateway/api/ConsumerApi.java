@@ -196,12 +196,14 @@ final class ConsumerApi {
             ApiCall call, DesiredConsumer consumer, MetaReply.Put put, long untilNanos) {
         String name = consumer.config().name();
         long revision = index.revision(call.account(), call.streamName(), put.revision());
-        return descriptions.consumer(put.stream(), revision, name).thenApply(response -> {
-            if (untilNanos != consumer.config().pauseUntilNanos()) {
-                advisories.paused(new Subject(call.account(), call.streamName(), name), untilNanos > now(), untilNanos);
-            }
-            return call.success(json -> ConsumerPauseJson.write(json, untilNanos, now()));
-        });
+        return StatusFetcher.afterCommit(descriptions.consumer(put.stream(), revision, name))
+                .thenApply(response -> {
+                    if (untilNanos != consumer.config().pauseUntilNanos()) {
+                        advisories.paused(
+                                new Subject(call.account(), call.streamName(), name), untilNanos > now(), untilNanos);
+                    }
+                    return call.success(json -> ConsumerPauseJson.write(json, untilNanos, now()));
+                });
     }
 
     CompletableFuture<ApiResponse> unpin(ApiCall call) {
@@ -236,11 +238,10 @@ final class ConsumerApi {
         return call.frames()
                 .submit(stream, new FrameOperation.ResetConsumer(consumer.id(), first))
                 .thenCompose(outcome -> outcome instanceof FrameOutcome.ConsumerReset reset
-                        ? descriptions
-                                .consumer(
+                        ? StatusFetcher.afterCommit(descriptions.consumer(
                                         stream,
                                         consumer.revision(),
-                                        consumer.config().name())
+                                        consumer.config().name()))
                                 .thenApply(response -> described(call, response, reset.sequence()))
                         : call.refused(((FrameOutcome.Declined) outcome).reason()));
     }
@@ -370,13 +371,14 @@ final class ConsumerApi {
 
     private CompletableFuture<ApiResponse> created(ApiCall call, String consumer, MetaReply.Put put) {
         long revision = index.revision(call.account(), call.streamName(), put.revision());
-        return descriptions.consumer(put.stream(), revision, consumer).thenApply(response -> {
-            if (put.created()) {
-                advisories.consumerCreated(call.account(), call.streamName(), consumer);
-            }
-            tellPause(call, consumer);
-            return described(call, response);
-        });
+        return StatusFetcher.afterCommit(descriptions.consumer(put.stream(), revision, consumer))
+                .thenApply(response -> {
+                    if (put.created()) {
+                        advisories.consumerCreated(call.account(), call.streamName(), consumer);
+                    }
+                    tellPause(call, consumer);
+                    return described(call, response);
+                });
     }
 
     /** Publishes a pause advisory if the created or updated consumer is paused. */

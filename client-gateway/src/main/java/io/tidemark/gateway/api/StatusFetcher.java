@@ -2,16 +2,21 @@ package io.tidemark.gateway.api;
 
 import io.tidemark.gateway.api.request.ApiServices;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.raft.PeerId;
+import io.tidemark.raft.UnavailableException;
 import io.tidemark.stream.command.StreamRequest.DescribeConsumers;
 import io.tidemark.stream.command.StreamRequest.DescribeStream;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatuses;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Fetches the state of streams and consumers from their leaders. */
 final class StatusFetcher {
@@ -20,6 +25,13 @@ final class StatusFetcher {
 
     /** The timeout for each stream of a list: a missing leader causes a partial response, not a late one. */
     private static final Duration LIST_DEADLINE = Duration.ofSeconds(2);
+
+    /** The error for a change that may have been committed. */
+    static final Rejected OUTCOME_UNKNOWN =
+            JetStreamApiError.SYSTEM_UNAVAILABLE.with("the outcome is unknown, and the request may still take effect");
+
+    /** Shorter than the clients' default timeout, so that they see the refusal. */
+    private static final Duration OFFLINE_DEADLINE = Duration.ofSeconds(3);
 
     private final ApiServices services;
 
@@ -30,6 +42,29 @@ final class StatusFetcher {
     /** The stream's state without details, once it has applied the given revision. */
     CompletableFuture<StreamResponse> stream(int stream, long atLeastRevision) {
         return services.streams().ask(new DescribeStream(stream, atLeastRevision, false, null, 0), DEADLINE);
+    }
+
+    /** Marks a failure to fetch the status that follows a committed change: the change itself hasn't failed. */
+    static <T> CompletableFuture<T> afterCommit(CompletableFuture<T> status) {
+        return status.exceptionally(failure -> {
+            Throwable cause = UnavailableException.causeOf(failure);
+            throw cause instanceof UnavailableException
+                    ? new UnavailableException(
+                            UnavailableException.Reason.UNKNOWN_OUTCOME, String.valueOf(cause.getMessage()))
+                    : new CompletionException(cause);
+        });
+    }
+
+    /** The name of the stream's leader, or "" if the answer doesn't name one; empty if no leader answers. */
+    CompletableFuture<Optional<String>> leader(int stream) {
+        return services.streams()
+                .ask(new DescribeStream(stream, 0, false, null, 0), OFFLINE_DEADLINE)
+                .handle((response, failure) -> {
+                    PeerId leader = response instanceof StreamStatus status
+                            ? status.group().leadership().leader()
+                            : null;
+                    return failure != null ? Optional.empty() : Optional.of(leader == null ? "" : leader.node());
+                });
     }
 
     CompletableFuture<StreamResponse> stream(DescribeStream request) {

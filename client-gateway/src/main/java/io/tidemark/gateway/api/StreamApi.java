@@ -33,6 +33,7 @@ import io.tidemark.stream.model.config.StreamOriginRules;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -163,13 +164,24 @@ final class StreamApi {
     /** System account only. Deletes all streams of the call's account, in batches. */
     CompletableFuture<ApiResponse> deleteAll(ApiCall call) {
         List<StreamAssignment> all = List.copyOf(index.all(call.account()));
-        CompletableFuture<Void> done = CompletableFuture.allOf();
+        CompletableFuture<MetaReply> done = CompletableFuture.completedFuture(new MetaReply.Done(0));
         for (int first = 0; first < all.size(); first += DELETES_AT_ONCE) {
             List<StreamAssignment> some = all.subList(first, Math.min(all.size(), first + DELETES_AT_ONCE));
-            done = done.thenCompose(before ->
-                    CompletableFuture.allOf(some.stream().map(this::delete).toArray(CompletableFuture[]::new)));
+            done = done.thenCompose(before -> some.stream()
+                    .map(this::delete)
+                    .reduce(
+                            CompletableFuture.completedFuture(before),
+                            (one, other) -> one.thenCombine(other, StreamApi::offlineOne)));
         }
-        return done.thenApply(gone -> call.success(json -> json.flag("initiated", true)));
+        return StatusFetcher.afterCommit(done)
+                .thenApply(reply -> reply.isRefusedWith(JetStreamApiError.STREAM_OFFLINE)
+                        ? call.failure(JetStreamApiError.SYSTEM_UNAVAILABLE.with(
+                                "the streams that are offline were not deleted; all others were"))
+                        : call.success(json -> json.flag("initiated", true)));
+    }
+
+    private static MetaReply offlineOne(MetaReply one, MetaReply other) {
+        return one.isRefusedWith(JetStreamApiError.STREAM_OFFLINE) ? one : other;
     }
 
     private CompletableFuture<MetaReply> delete(StreamAssignment stream) {
@@ -281,7 +293,15 @@ final class StreamApi {
         if (!AccountReservations.haveRoom(limits, present, config)) {
             return call.refused(StoreLimits.exceeded(config.storage()));
         }
-        return services.meta().updateStream(call.account(), config).thenCompose(reply -> updated(call, reply));
+        CompletableFuture<Optional<String>> leader =
+                known == null || !services.server().isClustered()
+                        ? CompletableFuture.completedFuture(Optional.of(""))
+                        : descriptions.leader(known.number());
+        return leader.thenCompose(name -> name.isEmpty()
+                ? call.refused(JetStreamApiError.STREAM_OFFLINE)
+                : services.meta()
+                        .updateStream(call.account(), config, name.get())
+                        .thenCompose(reply -> updated(call, reply)));
     }
 
     /** The response to an update of the call's stream: its info, once it has applied the change. */
@@ -300,7 +320,7 @@ final class StreamApi {
 
     private CompletableFuture<StreamResponse> described(ApiCall call, MetaReply.Put put) {
         long revision = index.revision(call.account(), call.streamName(), put.revision());
-        return descriptions.stream(put.stream(), revision);
+        return StatusFetcher.afterCommit(descriptions.stream(put.stream(), revision));
     }
 
     private static ApiResponse described(ApiCall call, StreamResponse response, BiConsumer<Json, StreamStatus> fields) {

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ final class FrameSender {
      */
     private boolean opened;
 
-    /** True if a frame was sent more than once under this proposer. */
+    /** True if one of the unanswered frames may have been sent more than once. */
     private boolean wasResent;
 
     private int outstanding;
@@ -177,6 +178,8 @@ final class FrameSender {
             done(frame, new FrameOutcome.Declined(refused.reason()));
         } else if (reply instanceof StreamReply.FrameGap gap && gap.expectedNumber() >= firstNumber()) {
             retrying = true;
+        } else if (opened && (reply instanceof StreamReply.FrameGap || reply instanceof StreamReply.UnknownProposer)) {
+            forgotten(frame);
         } else if (reply instanceof StreamReply.UnknownStream) {
             gone();
         } else if (reply instanceof StreamReply.UnknownProposer unknown) {
@@ -192,12 +195,26 @@ final class FrameSender {
      */
     private void unknownProposer(OutgoingFrame frame, long timeNanos) {
         logTimeNanos = timeNanos;
-        if (opened || wasResent || timeNanos <= openUntilNanos) {
+        if (wasResent || timeNanos <= openUntilNanos) {
             giveUpSent();
             return;
         }
         newProposer();
         nextNumber = frame.number + 1;
+        ask(frame);
+    }
+
+    /**
+     * The stream has forgotten frames that it had applied, for example in a recovery. A lone frame that was sent once
+     * was certainly not applied, so it is retried under a new proposer.
+     */
+    private void forgotten(OutgoingFrame frame) {
+        if (wasResent || sent.size() > 1 || frame.hasChains()) {
+            giveUpSent();
+            return;
+        }
+        newProposer();
+        frame.leavesAs(nextNumber++);
         ask(frame);
     }
 
@@ -211,8 +228,11 @@ final class FrameSender {
         progressAtNanos = tasks.nanoTime();
         frame.outcome = outcome;
         while (!sent.isEmpty() && sent.getFirst().outcome != null) {
-            finish(sent.getFirst(), FrameAnswer::unknown);
+            OutgoingFrame first = sent.getFirst();
+            remove(first);
+            first.answer.applied(Objects.requireNonNull(first.outcome));
         }
+        wasResent &= !sent.isEmpty();
         onProgress.run();
     }
 

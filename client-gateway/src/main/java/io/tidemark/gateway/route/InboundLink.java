@@ -14,11 +14,13 @@ import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.MessageRun;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class InboundLink implements LinkStream.Handler, Wire.Reader {
         /** Returns the reason to refuse the node; null to accept it. */
         @Nullable
         String refusalReason(String clusterName, Announcement theirs);
+
+        /** This node's fence if it excludes the other node; otherwise empty. */
+        Optional<Fence.State> fenceAgainst(Announcement theirs);
 
         void hello(InboundLink link, Announcement theirs);
 
@@ -182,9 +187,10 @@ final class InboundLink implements LinkStream.Handler, Wire.Reader {
         Announcement announced = Wire.announcement(hello, line.remoteHost());
         String refusal = events.refusalReason(hello.getClusterName(), announced);
         if (refusal != null) {
-            send(RouteItem.newBuilder()
-                    .setRefusal(Refusal.newBuilder().setReason(refusal))
-                    .build());
+            Refusal.Builder answer = Refusal.newBuilder().setReason(refusal);
+            events.fenceAgainst(announced)
+                    .ifPresent(fence -> answer.setLost(true).setGeneration(fence.generation()));
+            send(RouteItem.newBuilder().setRefusal(answer).build());
             return;
         }
         theirs = announced;

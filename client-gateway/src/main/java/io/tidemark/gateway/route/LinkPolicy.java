@@ -3,8 +3,10 @@ package io.tidemark.gateway.route;
 import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.meta.bootstrap.Announcement.Standing;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.recovery.Fence;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which nodes may link to this one. Any thread. */
@@ -12,6 +14,8 @@ final class LinkPolicy {
     private final String clusterName;
     private final LinkTable links;
     private volatile Function<Announcement, Optional<String>> admission = theirs -> Optional.empty();
+
+    private volatile Supplier<Fence.State> fence = () -> Fence.State.NONE;
 
     LinkPolicy(String clusterName, LinkTable links) {
         this.clusterName = clusterName;
@@ -23,11 +27,31 @@ final class LinkPolicy {
         admission = refusalReason;
     }
 
+    void fence(Supplier<Fence.State> current) {
+        fence = current;
+    }
+
+    Fence.State fence() {
+        return fence.get();
+    }
+
+    /** Whether the node belongs to this cluster and was declared lost. */
+    boolean isFenced(Announcement theirs) {
+        Announcement mine = links.mine();
+        return mine != null
+                && !theirs.clusterId().isEmpty()
+                && theirs.clusterId().equals(mine.clusterId())
+                && fence.get().excludes(theirs.id()::equals, theirs.generation());
+    }
+
     /** Returns the reason to refuse the node; null to accept it. */
     @Nullable
     String refusalReason(String theirClusterName, Announcement theirs) {
         if (!theirClusterName.equals(clusterName)) {
             return "cluster name " + theirClusterName + " isn't " + clusterName;
+        }
+        if (isFenced(theirs)) {
+            return "node " + theirs.id().node() + " was declared lost, and the cluster has continued without it";
         }
         Announcement mine = links.mine();
         if (mine != null && !theirs.levels().overlaps(mine.levels())) {

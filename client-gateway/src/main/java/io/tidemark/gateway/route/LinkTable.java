@@ -365,6 +365,10 @@ final class LinkTable {
         informed.remove(link);
     }
 
+    synchronized List<InboundLink> inbound() {
+        return List.copyOf(inbound);
+    }
+
     /** The inbound links that the given node has dialled. */
     synchronized List<InboundLink> linksFrom(Announcement theirs) {
         return inbound.stream()

@@ -33,6 +33,9 @@ final class OutboundLink {
 
         void refused(OutboundLink link, String reason);
 
+        /** The other node says that this one was declared lost. {@link #refused} follows. */
+        void declaredLost(String reason, long itsGeneration);
+
         void slow(String account, String subject);
 
         /** The link has closed with {@code unsentBytes} still queued. */
@@ -237,8 +240,13 @@ final class OutboundLink {
                     theirs = announced;
                     events.hello(OutboundLink.this, announced);
                 }
-                case REFUSAL ->
+                case REFUSAL -> {
+                    if (item.getRefusal().getLost()) {
+                        events.declaredLost(
+                                item.getRefusal().getReason(), item.getRefusal().getGeneration());
+                    }
                     events.refused(OutboundLink.this, item.getRefusal().getReason());
+                }
                 case SLOW ->
                     events.slow(item.getSlow().getAccount(), item.getSlow().getSubject());
                 case PONG -> pong();

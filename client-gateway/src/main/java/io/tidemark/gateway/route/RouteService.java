@@ -17,7 +17,9 @@ public interface RouteService {
         /** Queries the storage that the node's replicas of an account's streams use. */
         HELD(5),
         /** Exchanges gossip about two nodes and their clients. */
-        GOSSIP(6);
+        GOSSIP(6),
+        /** Plans and runs the recovery from a lost majority. */
+        RECOVERY(7);
 
         private final int code;
 

@@ -14,6 +14,7 @@ import io.tidemark.meta.bootstrap.Neighbours;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.SnapshotTransport;
 import io.tidemark.raft.UnavailableException;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.runtime.DaemonThreads;
 import io.tidemark.stream.model.message.MessageRun;
@@ -33,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +54,13 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private static final Duration DRAINED_WITHIN = Duration.ofSeconds(3);
     private static final Duration HEARD_WITHIN = Duration.ofSeconds(1);
 
+    private static final String FENCED = "the node was declared lost";
+
     private final SubjectRouter router;
     private final HeapBudget.Share memory;
     private final LinkPort port;
     private final LinkTable links;
-    private final LinkPolicy refusalReason;
+    private final LinkPolicy policy;
     private final LinkMaintainer maintainer;
     private final AnnouncedInterest announced;
     private final SlowSubjects slowSubjects = new SlowSubjects();
@@ -66,6 +70,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private final TrafficSum<OutboundLink> allSent = new TrafficSum<>(OutboundLink::sent);
     private final TrafficSum<InboundLink> allReceived = new TrafficSum<>(InboundLink::received);
     private final LongAdder refusedMessages = new LongAdder();
+    private final CompletableFuture<String> declaredLost = new CompletableFuture<>();
     private volatile boolean closed;
 
     /** {@code memory} is the budget for the send queues of all links together. */
@@ -74,7 +79,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         this.router = router;
         port = new LinkPort(config);
         links = new LinkTable(config, self, router);
-        refusalReason = new LinkPolicy(config.clusterName(), links);
+        policy = new LinkPolicy(config.clusterName(), links);
         maintainer = new LinkMaintainer(links, this::dial);
         announced = new AnnouncedInterest(
                 router, task -> DaemonThreads.named("route").newThread(task).start());
@@ -83,7 +88,27 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
 
     /** Sets a check that may return a reason to refuse a connecting node. Call before {@link #start()}. */
     public void admit(Function<Announcement, Optional<String>> admission) {
-        refusalReason.admission(admission);
+        policy.admission(admission);
+    }
+
+    /** Sets the source of the nodes that were declared lost, with which no link is kept. Call before {@link #start()}. */
+    public void fence(Supplier<Fence.State> current) {
+        policy.fence(current);
+    }
+
+    /** Closes the links of the nodes that have been fenced since they connected. */
+    public void closeFenced() {
+        links.dialled().stream().filter(link -> isFenced(link.theirs())).forEach(link -> link.close(FENCED));
+        links.inbound().stream().filter(link -> isFenced(link.theirs())).forEach(InboundLink::close);
+    }
+
+    private boolean isFenced(@Nullable Announcement theirs) {
+        return theirs != null && policy.isFenced(theirs);
+    }
+
+    /** Completes, with the reason, when another node reports that this one was declared lost. */
+    public CompletableFuture<String> declaredLost() {
+        return declaredLost.copy();
     }
 
     /** Sets the cluster's permanent members, which are dialled even without gossip about them. */
@@ -224,7 +249,8 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         return call(donor, RouteService.Kind.RANGE, request);
     }
 
-    private CompletableFuture<Bytes> call(PeerId node, RouteService.Kind kind, Bytes request) {
+    /** Calls a service on exactly this incarnation of the node. */
+    public CompletableFuture<Bytes> call(PeerId node, RouteService.Kind kind, Bytes request) {
         OutboundLink link = alive(node);
         return link == null
                 ? CompletableFuture.failedFuture(
@@ -272,6 +298,14 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
             }
 
             @Override
+            public Set<String> leaving() {
+                return Stream.concat(neighbours(), Stream.ofNullable(links.mine()))
+                        .filter(Announcement::isLeaving)
+                        .map(node -> node.id().node())
+                        .collect(Collectors.toSet());
+            }
+
+            @Override
             public Set<String> storing() {
                 return neighbours()
                         .filter(Announcement::hasStore)
@@ -291,6 +325,15 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     @Override
     public List<PeerId> reachable() {
         return neighbours().map(Announcement::id).toList();
+    }
+
+    /** The nodes that have a store and whose links aren't suspect. */
+    public Set<PeerId> liveStores() {
+        return neighbours()
+                .filter(Announcement::hasStore)
+                .map(Announcement::id)
+                .filter(node -> alive(node) != null)
+                .collect(Collectors.toSet());
     }
 
     /** Empty if no link to the node is up. */
@@ -363,7 +406,9 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private final class Outbound implements OutboundLink.Events {
         @Override
         public void hello(OutboundLink link, Announcement theirs) {
-            if (!links.hello(link, theirs)) {
+            if (policy.isFenced(theirs)) {
+                link.close(FENCED);
+            } else if (!links.hello(link, theirs)) {
                 link.close("another link leads to the same node");
             }
             changed();
@@ -373,6 +418,14 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         public void refused(OutboundLink link, String reason) {
             complain("Route to " + link.address() + " refused: " + reason);
             link.close(reason);
+        }
+
+        /** If two nodes have declared each other lost, the later recovery of the meta group prevails. */
+        @Override
+        public void declaredLost(String reason, long itsGeneration) {
+            if (itsGeneration >= policy.fence().generation()) {
+                declaredLost.complete(reason);
+            }
         }
 
         @Override
@@ -395,7 +448,12 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private final class Inbound implements InboundLink.Events {
         @Override
         public @Nullable String refusalReason(String clusterName, Announcement theirs) {
-            return refusalReason.refusalReason(clusterName, theirs);
+            return policy.refusalReason(clusterName, theirs);
+        }
+
+        @Override
+        public Optional<Fence.State> fenceAgainst(Announcement theirs) {
+            return policy.isFenced(theirs) ? Optional.of(policy.fence()) : Optional.empty();
         }
 
         @Override

@@ -244,7 +244,9 @@ final class Wire {
                         .setClientAddress(mine.clientAddress())
                         .setFeatureLevel(mine.levels().newest())
                         .setOldestFeatureLevel(mine.levels().oldest())
-                        .setOlderCopy(mine.isOlderCopy()))
+                        .setOlderCopy(mine.isOlderCopy())
+                        .setGeneration(mine.generation())
+                        .setLeaving(mine.isLeaving()))
                 .build();
     }
 
@@ -267,7 +269,9 @@ final class Wire {
                 new FeatureLevels(
                         hello.getOldestFeatureLevel() == 0 ? hello.getFeatureLevel() : hello.getOldestFeatureLevel(),
                         hello.getFeatureLevel()),
-                hello.getOlderCopy());
+                hello.getOlderCopy(),
+                hello.getGeneration(),
+                hello.getLeaving());
     }
 
     /**

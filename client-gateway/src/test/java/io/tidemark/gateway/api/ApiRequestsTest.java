@@ -287,6 +287,19 @@ class ApiRequestsTest {
     }
 
     @Test
+    void anErrorAfterACommitSaysThatTheOutcomeIsUnknown() {
+        String unknown =
+                "\"err_code\":10008,\"description\":\"JetStream system temporarily unavailable: the outcome is unknown";
+        api.meta.loseNextAnswer();
+        assertThat(api.ask("STREAM.CREATE.T", "{\"name\":\"T\"}")).contains(unknown);
+
+        api.streams.loseLeader("S");
+        assertThat(api.ask(
+                        "CONSUMER.DURABLE.CREATE.S.d", "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"d\"}}"))
+                .contains(unknown);
+    }
+
+    @Test
     void aListReportsUnreachableAssetsAsMissing() {
         api.ask("STREAM.CREATE.T", "{\"name\":\"T\"}");
         api.streams.loseLeader("S");

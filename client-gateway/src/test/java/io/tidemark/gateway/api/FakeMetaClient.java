@@ -81,6 +81,11 @@ public final class FakeMetaClient implements MetaClient {
     }
 
     @Override
+    public boolean isOffline(StreamAssignment stream) {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Long> caughtUp() {
         if (leaderless) {
             return CompletableFuture.failedFuture(
@@ -149,7 +154,7 @@ public final class FakeMetaClient implements MetaClient {
     }
 
     @Override
-    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {
+    public CompletableFuture<MetaReply> updateStream(String account, StreamConfig config, String leader) {
         return updateStream(id(account, config.name()), config);
     }
 
@@ -270,7 +275,7 @@ public final class FakeMetaClient implements MetaClient {
     private CompletableFuture<MetaReply> answer(MetaReply reply) {
         if (leaderless) {
             return CompletableFuture.failedFuture(
-                    new UnavailableException(UnavailableException.Reason.DEADLINE, "nobody leads"));
+                    new UnavailableException(UnavailableException.Reason.NOT_LEADER, "nobody leads"));
         }
         if (losesAnswer) {
             losesAnswer = false;

@@ -228,18 +228,33 @@ class AppendBatcherTest {
     }
 
     @Test
-    void aForgottenProposerLeavesItsFramesUnansweredAndALaterOneStored() {
+    void aForgottenProposerLeavesSeveralFramesUnansweredAndALaterOneStored() {
+        publishFirst();
+        stream.forget();
+        publish("a");
+        publish("b");
+        stream.answerAll();
+        loop.run();
+        publish("c");
+        stream.answerAll();
+        loop.run();
+
+        assertThat(stream.stored).containsExactly("first", "c");
+        assertThat(acks).containsExactly("ack.c {\"stream\":\"S\",\"seq\":2}");
+    }
+
+    @Test
+    void aLoneFrameOfAForgottenProposerIsStoredUnderANewOne() {
         publishFirst();
         stream.forget();
         publish("a");
         stream.answerAll();
         loop.run();
-        publish("b");
         stream.answerAll();
         loop.run();
 
-        assertThat(stream.stored).containsExactly("first", "b");
-        assertThat(acks).containsExactly("ack.b {\"stream\":\"S\",\"seq\":2}");
+        assertThat(stream.stored).containsExactly("first", "a");
+        assertThat(acks).containsExactly("ack.a {\"stream\":\"S\",\"seq\":2}");
     }
 
     @Test

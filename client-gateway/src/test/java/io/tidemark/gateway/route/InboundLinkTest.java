@@ -13,11 +13,13 @@ import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.meta.bootstrap.Announcement;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.stream.model.message.MessageRun;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,11 @@ final class InboundLinkTest {
         @Override
         public @Nullable String refusalReason(String clusterName, Announcement theirs) {
             return null;
+        }
+
+        @Override
+        public Optional<Fence.State> fenceAgainst(Announcement theirs) {
+            return Optional.empty();
         }
 
         @Override

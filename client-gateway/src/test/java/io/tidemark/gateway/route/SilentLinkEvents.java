@@ -10,6 +10,9 @@ final class SilentLinkEvents implements OutboundLink.Events {
     @Override
     public void refused(OutboundLink link, String reason) {}
 
+        @Override
+    public void declaredLost(String by, long generation) {}
+
     @Override
     public void slow(String account, String subject) {}
 

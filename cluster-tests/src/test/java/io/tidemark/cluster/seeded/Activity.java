@@ -29,7 +29,9 @@ enum Activity {
 
     /** These two start a round, since they need a fault-free cluster. */
     WIPE(true, 15),
-    OLDER_COPY(true, 15);
+    OLDER_COPY(true, 15),
+    /** Ends a round: nodes are lost for good while its faults are still active, and the operator recovers the cluster. */
+    DISASTER(true, 15);
 
     final boolean isFault;
 

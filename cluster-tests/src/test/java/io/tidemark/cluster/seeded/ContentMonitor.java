@@ -39,6 +39,11 @@ final class ContentMonitor {
         }
     }
 
+    /** A recovered group uses indexes again that only the lost nodes had reached. */
+    void forget() {
+        samples.clear();
+    }
+
     /** Returns whether all these members were at the same index, and so were compared with each other. */
     boolean sample(GroupId group, List<SeededNode> members) {
         Set<Long> indexes = new HashSet<>();

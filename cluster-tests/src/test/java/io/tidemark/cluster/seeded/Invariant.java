@@ -14,6 +14,8 @@ enum Invariant {
     REPLICAS_CATCH_UP,
     MOVES_END,
     NODES_START_AND_STOP,
+    RECOVERY_FINISHES,
+    LOST_NODES_STAY_OUT,
     /** Not about the product: a thread of the test has thrown. */
     HARNESS_WORKS
 }

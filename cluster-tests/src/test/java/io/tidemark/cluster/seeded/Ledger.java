@@ -2,10 +2,12 @@ package io.tidemark.cluster.seeded;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Records which message each sequence of each stream holds, according to all acks, deliveries and reads. Any thread.
@@ -59,6 +61,22 @@ final class Ledger {
             }
         });
         return sequences;
+    }
+
+    /** Moves all claims to a new ledger, because a recovery may assign their sequences again. */
+    Ledger takeAll() {
+        Ledger taken = new Ledger(verdict);
+        List.copyOf(claims.keySet()).forEach(place -> taken.claims.put(place, claims.remove(place)));
+        return taken;
+    }
+
+    /** Records the claims again, up to a sequence for each stream. */
+    void restore(Ledger taken, ToLongFunction<String> lastSequence) {
+        taken.claims.forEach((place, claim) -> {
+            if (place.sequence() <= lastSequence.applyAsLong(place.stream())) {
+                record(place.stream(), place.sequence(), claim.message(), claim.source());
+            }
+        });
     }
 
     int size() {

@@ -160,6 +160,12 @@ final class RaftMonitor {
         }
     }
 
+    /** Forgets what the lost nodes have shown. The survivors' committed entries are sampled again. */
+    synchronized void forget() {
+        groups.clear();
+        members.clear();
+    }
+
     /** Whether any samples and frames were observed; without them, the checks would pass vacuously. */
     synchronized boolean hasSeenRaft() {
         return configurationsSeen.get() > 0

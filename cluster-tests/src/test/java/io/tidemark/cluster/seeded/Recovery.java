@@ -57,12 +57,7 @@ final class Recovery {
 
     /** With all nodes running: waits until the cluster has converged and holds everything that was acknowledged. */
     void awaitAll() throws IOException, InterruptedException {
-        await(
-                Invariant.NODES_START_AND_STOP,
-                () -> nodes.stream()
-                        .filter(node -> node.client().isEmpty())
-                        .map(node -> node.name() + " accepts no clients")
-                        .findFirst());
+        awaitClients(nodes);
         await(
                 Invariant.LEADER_AFTER_CALM,
                 () -> Optional.of("a request is still under way").filter(text -> workload.isBusy()));
@@ -79,6 +74,15 @@ final class Recovery {
                 "can't be read",
                 workload.streams(),
                 stream -> CompletableFuture.completedFuture(workload.readBack(stream)));
+    }
+
+    void awaitClients(List<SeededNode> started) throws IOException, InterruptedException {
+        await(
+                Invariant.NODES_START_AND_STOP,
+                () -> started.stream()
+                        .filter(node -> node.client().isEmpty())
+                        .map(node -> node.name() + " accepts no clients")
+                        .findFirst());
     }
 
     /** Repeats the attempt for each stream until it has succeeded. */

@@ -2,6 +2,7 @@ package io.tidemark.cluster.seeded;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ record Schedule(int nodes, int latencyMillis, int streams, Map<Activity, Integer
         Dice dice = new Dice(seed);
         int nodes = dice.oneOf(3, 5);
         Map<Activity, Integer> weights = weights(dice, nodes, only);
+        // Disasters have their own dice, so that they don't change the other steps of a seed.
+        Dice fate = new Dice(~seed);
+        boolean hasDisasters = only.isEmpty()
+                ? fate.chance(Activity.DISASTER.percent) && !weights.containsKey(Activity.BACKUP)
+                : only.contains(Activity.DISASTER);
         int own = dice.oneOf(2, 4, 8, GROUPS_PER_NODE * nodes / 3 + 1);
         int sharing = own > GROUPS_PER_NODE ? dice.oneOf(4, 12) : 0;
         Steps steps = new Steps(dice, nodes, own + sharing);
@@ -37,13 +43,20 @@ record Schedule(int nodes, int latencyMillis, int streams, Map<Activity, Integer
         steps.calm();
         for (int round = 0; round < ROUNDS; round++) {
             round(steps, dice, weights);
+            if (hasDisasters && round % 2 == 1) {
+                steps.disaster(Disaster.draw(fate, nodes));
+            }
+            steps.calm();
+        }
+        if (hasDisasters) {
+            weights.put(Activity.DISASTER, 1);
         }
         return new Schedule(nodes, dice.chance(25) ? 50 : 0, own + sharing, weights, steps.list());
     }
 
     private static Map<Activity, Integer> weights(Dice dice, int nodes, Set<Activity> only) {
         Map<Activity, Integer> weights = new EnumMap<>(Activity.class);
-        for (Activity activity : Activity.values()) {
+        for (Activity activity : EnumSet.complementOf(EnumSet.of(Activity.DISASTER))) {
             boolean isDrawn = dice.chance(activity.percent) && (activity != Activity.MOVE || nodes > 3);
             int weight = dice.oneOf(1, 2, 4);
             if (only.isEmpty() ? isDrawn : only.contains(activity)) {
@@ -87,7 +100,6 @@ record Schedule(int nodes, int latencyMillis, int streams, Map<Activity, Integer
         } else {
             steps.pause(dice.oneOf(200, 1000, 3000));
         }
-        steps.calm();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.logging.log4j.LogManager;
 
@@ -24,6 +25,7 @@ final class SeededCluster {
     private static final int WORK_SHARE = 15;
 
     private final Verdict verdict;
+    private final Duration timeout;
     private final long workMillis;
     private final Network network;
     private final Pauses pauses = new Pauses();
@@ -39,6 +41,7 @@ final class SeededCluster {
     /** @param timeout for each stage of a recovery */
     SeededCluster(int size, int latencyMillis, Path directory, Verdict verdict, Duration timeout) throws IOException {
         this.verdict = verdict;
+        this.timeout = timeout;
         workMillis = timeout.toMillis() / WORK_SHARE;
         raft = new RaftMonitor(verdict);
         network = new Network(size, latencyMillis, verdict, raft::observe);
@@ -162,6 +165,50 @@ final class SeededCluster {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * A stream must keep all acknowledged messages, unless a report has warned of a loss. Then it must keep those that
+     * a survivor had applied.
+     */
+    void loseAndRecover(Disaster disaster) throws IOException, InterruptedException {
+        List<SeededNode> lost = disaster.lost().stream().map(this::node).toList();
+        List<SeededNode> survivors =
+                nodes.stream().filter(node -> !lost.contains(node)).toList();
+        for (SeededNode node : lost) {
+            node.stop(false);
+        }
+        isPublishing = false;
+        heal();
+        raft.forget();
+        contents.forget();
+        for (SeededNode node : survivors) {
+            node.start();
+        }
+        recovery.awaitClients(survivors);
+        if (disaster.isReplacedEarly()) {
+            for (SeededNode node : lost) {
+                node.wipe();
+                node.start();
+            }
+        }
+        Operator operator = new Operator(survivors, verdict, timeout);
+        Map<String, Long> held = operator.held();
+        Ledger before = workload.ledger().takeAll();
+        Set<String> warned = operator.recover(disaster.interruptedAfterMillis());
+        workload.ledger()
+                .restore(before, stream -> warned.contains(stream) ? held.getOrDefault(stream, 0L) : Long.MAX_VALUE);
+    }
+
+    /** Starts the lost nodes at once, and waits until each has refused to serve. */
+    void bringBack(List<Integer> lost) throws InterruptedException {
+        for (Thread start :
+                lost.stream().map(number -> node(number).startAsLost()).toList()) {
+            start.join(timeout.toMillis());
+            if (start.isAlive()) {
+                verdict.violated(Invariant.LOST_NODES_STAY_OUT, start.getName() + " neither starts nor stops");
+            }
+        }
     }
 
     boolean hasSeenRaft() {

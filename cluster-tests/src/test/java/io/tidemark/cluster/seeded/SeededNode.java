@@ -1,8 +1,14 @@
 package io.tidemark.cluster.seeded;
 
 import io.tidemark.cluster.Trees;
+import io.tidemark.gateway.route.RouteClient;
+import io.tidemark.gateway.route.RouteService;
 import io.tidemark.meta.image.MetaImage;
+import io.tidemark.meta.recovery.ClusterRecovery;
+import io.tidemark.meta.recovery.proto.RecoveryProto.Report;
+import io.tidemark.meta.recovery.proto.RecoveryProto.Request;
 import io.tidemark.node.EmbeddedNode;
+import io.tidemark.node.process.StartException;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.SnapshotTransport;
@@ -17,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -101,6 +108,37 @@ final class SeededNode {
                 verdict.violated(Invariant.NODES_START_AND_STOP, name() + " didn't start", e);
             }
         });
+    }
+
+    /** Starts the stopped node on a thread that expects it to give up. The monitors don't see it. */
+    Thread startAsLost() {
+        return verdict.spawn("lost-" + name(), () -> {
+            EmbeddedNode lost = new EmbeddedNode(
+                    directory.resolveSibling(name() + ".conf"),
+                    (config, store, clock, transfer) ->
+                            HostAccess.open(config, Network.relayHost(number), store, clock, transfer, disk));
+            try {
+                lost.start();
+                verdict.violated(Invariant.LOST_NODES_STAY_OUT, name() + " accepts clients");
+            } catch (StartException refused) {
+                if (!String.valueOf(refused.getMessage()).contains("declared lost")) {
+                    verdict.violated(Invariant.LOST_NODES_STAY_OUT, name() + " doesn't say why it stops", refused);
+                }
+            } finally {
+                lost.abandon();
+            }
+        });
+    }
+
+    /** Sends the request as {@code tidemark recover} does. A failure is an error in the report. */
+    CompletableFuture<Report> recover(Request request) {
+        RouteClient route = Objects.requireNonNull(node).dial(network.routeAddress(number));
+        return route.accepted()
+                .thenCompose(accepted -> route.call(RouteService.Kind.RECOVERY, ClusterRecovery.encode(request)))
+                .thenApply(ClusterRecovery::decodeReport)
+                .exceptionally(failure ->
+                        Report.newBuilder().setError(failure.toString()).build())
+                .whenCompleteAsync((report, failure) -> route.close());
     }
 
     /** Does nothing if the node is stopped. */

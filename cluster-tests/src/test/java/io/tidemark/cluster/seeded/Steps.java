@@ -73,6 +73,10 @@ final class Steps {
         add("calm", SeededCluster::calm);
     }
 
+    void disaster(Disaster disaster) {
+        disaster.steps().forEach(steps::add);
+    }
+
     /** Publishes to all streams, so that each has data to lose. */
     void fill() {
         publish(streams, 5, dice.oneOf(100, 15_000, 15_000));
@@ -113,6 +117,7 @@ final class Steps {
             case RESTART -> restart();
             case WIPE -> offline("wipe", node -> true, SeededNode::wipe);
             case OLDER_COPY -> olderCopy();
+            case DISASTER -> throw new IllegalArgumentException("a disaster has its own dice");
         }
     }
 

@@ -52,6 +52,10 @@ final class Workload {
         return streams;
     }
 
+    Ledger ledger() {
+        return ledger;
+    }
+
     int messages() {
         return ledger.size();
     }

@@ -217,8 +217,9 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         for (ClusterMember other : members) {
             if (other != this
                     && other.node.isAlive()
-                    && !cluster.network.isCut(node.id, other.node.id)
-                    && !cluster.network.isCut(other.node.id, node.id)) {
+                    && !(cluster.routesNoticeCuts
+                            && (cluster.network.isCut(node.id, other.node.id)
+                                    || cluster.network.isCut(other.node.id, node.id)))) {
                 names.add(other.node.peer().node());
             }
         }

@@ -107,10 +107,13 @@ final class GroupStoriesTest {
                         .filter(leader -> leader.node().id != home)
                         .isPresent());
 
+        cluster.cluster().routesNoticeCuts = false; // or the deletion would be refused
         CompletableFuture<MetaReply> deleted = cluster.deleteLater(gateway, "A");
         script.until(
                 "its deletion is known",
                 () -> cluster.image(gateway).stream(old.number()).isEmpty());
+        cluster.cluster().routesNoticeCuts = true;
+
         CompletableFuture<MetaReply> created = cluster.createLater(gateway, "A", 1);
         CompletableFuture<Long> besides = cluster.publish(cluster.create(gateway, "B", 1), "b");
         script.pass(10 * SECOND);
@@ -141,7 +144,10 @@ final class GroupStoriesTest {
                         .filter(leader -> leader.node().id != home)
                         .isPresent());
 
+        cluster.cluster().routesNoticeCuts = false; // or the update would be refused
         script.answer(cluster.updateLater(gateway, SimulatedConfigs.stream("A", 1, List.of("a.>"))));
+        cluster.cluster().routesNoticeCuts = true;
+
         CompletableFuture<MetaReply> created = cluster.createLater(gateway, "B", 1);
         assertThat(script.answer(cluster.publish(old, "b.1", "taken by the former owner")))
                 .isEqualTo(1);

@@ -12,6 +12,9 @@ import java.util.stream.IntStream;
 final class SimulatedCluster {
     static final int NODES = 3;
 
+    /** While false, nodes still count each other as reachable across a partition, as before a route times out. */
+    boolean routesNoticeCuts = true;
+
     final Timeline timeline;
     final Defect defect;
     final RaftObserver observer;

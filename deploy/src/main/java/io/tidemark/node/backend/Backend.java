@@ -78,14 +78,7 @@ public final class Backend implements AutoCloseable {
         routes = cluster == null
                 ? null
                 : new Routes(
-                        new RouteConfig(
-                                cluster.name(),
-                                cluster.listen().host(),
-                                cluster.listen().port(),
-                                cluster.routes(),
-                                ClusterSecret.of(cluster.name(), cluster.credentials()),
-                                tls(cluster),
-                                NodeAddresses.isGuessed(config)),
+                        routeConfig(config, cluster),
                         self,
                         gateway.router(),
                         gateway.memory().links());
@@ -99,7 +92,20 @@ public final class Backend implements AutoCloseable {
                         this::tellClients);
     }
 
+    /** Throws {@link StartException} if the TLS files are unusable. */
+    public static RouteConfig routeConfig(NodeConfig config, NodeConfig.Cluster cluster) {
+        return new RouteConfig(
+                cluster.name(),
+                cluster.listen().host(),
+                cluster.listen().port(),
+                cluster.routes(),
+                ClusterSecret.of(cluster.name(), cluster.credentials()),
+                tls(cluster),
+                NodeAddresses.isGuessed(config));
+    }
+
     private static void enter(Path storeDirectory) {
+        new StoreDirectory(storeDirectory).checkNotDeclaredLost();
         try {
             WriteBuffers.checkFit(new StoreDirectory(storeDirectory).logs());
             StoreFormat.enter(storeDirectory);

@@ -9,6 +9,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ratis.ClusterFacts;
 import io.tidemark.raft.ratis.RatisConfig;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.state.ReplicaExtents;
 import java.nio.file.Path;
@@ -48,6 +49,16 @@ record RaftSetup(StoreStack.Dependencies around, Supplier<MetaImage> images) imp
     @Override
     public String clusterId() {
         return around.identity().clusterId();
+    }
+
+    @Override
+    public Fence.State fence() {
+        return around.identity().fence().state();
+    }
+
+    @Override
+    public long generation() {
+        return around.identity().generation();
     }
 
     @Override

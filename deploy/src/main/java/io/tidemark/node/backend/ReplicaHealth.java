@@ -73,22 +73,25 @@ public final class ReplicaHealth {
 
     /**
      * Lets a node that runs on an outdated copy of its directory vote again once it has caught up. Call only after
-     * {@link #joined}.
+     * {@link #joined}. The mark stays while a stream is without its majority, so that a recovery doesn't trust this replica.
      */
     void reviewOutdated() {
         if (host.staleDetector().isOutdated()
                 && meta.group().filter(group -> host.hasCaughtUp(group.id())).isPresent()
-                && carried().noneMatch(this::isBehind)
+                && carried().noneMatch(this::mayLackEntries)
                 && firstOfEachGroup().noneMatch(this::isLeavingBehind)) {
             host.staleDetector().caughtUp();
         }
     }
 
     private boolean isBehind(StreamAssignment stream) {
+        return mayLackEntries(stream) && !stream.replicas().hasLostMajority();
+    }
+
+    private boolean mayLackEntries(StreamAssignment stream) {
         return awaited.contains(stream.group())
                 && !host.hasCaughtUp(stream.group())
                 && !stream.replicas().isRecovering(host.self())
-                && !stream.replicas().hasLostMajority()
                 && !isDamaged(stream);
     }
 

@@ -28,15 +28,38 @@ import org.slf4j.LoggerFactory;
  * whole: in a cluster it is moved aside, never deleted, and each replica is then repaired like any other damaged
  * replica.
  */
-record StoreDirectory(Path root) {
+public record StoreDirectory(Path root) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+    private static final String DECLARED_LOST = "declared-lost";
 
-    Path logs() {
+    public Path logs() {
         return root.resolve("raft");
     }
 
-    private Path database() {
+    public Path database() {
         return root.resolve("store");
+    }
+
+    /** Throws {@link StartException} if the cluster has told this node that it was declared lost. */
+    void checkNotDeclaredLost() {
+        if (Files.exists(root.resolve(DECLARED_LOST))) {
+            throw new StartException(declaredLostMessage());
+        }
+    }
+
+    /** Keeps this directory from being started again, even if no other node is reachable then. Returns the message for the operator. */
+    String noteDeclaredLost() {
+        try {
+            DurableFiles.write(root.resolve(DECLARED_LOST), declaredLostMessage() + "\n");
+        } catch (IOException e) {
+            LOG.error("only this process knows that the node was declared lost: {}", e.toString());
+        }
+        return declaredLostMessage();
+    }
+
+    private String declaredLostMessage() {
+        return "This node was declared lost, and its cluster has continued without it. Its data is kept in " + root
+                + ", and 'tidemark backup' can read it. To rejoin the cluster, start the node with an empty store directory";
     }
 
     /** Throws {@link StartException} if the database is corrupt and there are no other nodes to rebuild it from. */
@@ -122,7 +145,7 @@ record StoreDirectory(Path root) {
         return file.getFileName().toString().matches("restore-[0-9]+\\.s2");
     }
 
-    static List<Table> tables() {
+    public static List<Table> tables() {
         List<Table> tables = new ArrayList<>(StreamTables.MESSAGE_TABLES);
         tables.add(StreamTables.CONSUMERS);
         tables.add(MetaTables.META);

@@ -31,6 +31,8 @@ import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.leader.PlacementPolicy;
 import io.tidemark.meta.leader.Takeover;
 import io.tidemark.meta.reconcile.Reconciler;
+import io.tidemark.meta.recovery.ClusterRecovery;
+import io.tidemark.meta.recovery.PendingRecoveries;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.process.NodeFacts;
 import io.tidemark.raft.Group;
@@ -93,6 +95,8 @@ public final class StoreStack implements AutoCloseable {
     private final ScheduledExecutorService timer = MemoryErrors.reportingScheduler(DaemonThreads.numbered("timer"));
     private final ExecutorService streamThreads =
             Executors.newFixedThreadPool(STREAM_THREADS, DaemonThreads.numbered("streams"));
+    private final ExecutorService recoveryThreads = Executors.newCachedThreadPool(DaemonThreads.numbered("recovery"));
+    private final CompletableFuture<String> declaredLost = new CompletableFuture<>();
     private volatile NodeConfig config;
     private final ConfiguredAccounts accounts;
     private final StoreDirectory directory;
@@ -209,6 +213,11 @@ public final class StoreStack implements AutoCloseable {
                                 new FreeStorage.Free(stores.room(account, stream), groups.room(stream.storage())),
                         config.jetStream().strict()),
                 requests);
+        LeaderAdvisories leaders =
+                new LeaderAdvisories(replies, server, config.authorization().systemAccount(), wallNanos);
+        if (routes != null) {
+            serveRecovery(routes, around.identity(), leaders, random);
+        }
         gateway.serve(api);
         ResourceAdvisories shortages =
                 new ResourceAdvisories(advisories, config.authorization().systemAccount(), host::isDiskFull, requests);
@@ -216,9 +225,7 @@ public final class StoreStack implements AutoCloseable {
         metaThread.scheduleWithFixedDelay(shortages::tick, every, every, TimeUnit.NANOSECONDS);
         if (routes != null) {
             serve(routes, stores);
-            tellOfLeaders(
-                    metaLink,
-                    new LeaderAdvisories(replies, server, config.authorization().systemAccount(), wallNanos));
+            tellOfLeaders(metaLink, leaders);
             routes.watch(() -> endPulls(routed.orphanedPulls(routes.connected()), replies));
             routes.watch(() -> handOver.linked(routes.connected()));
             routes.admit(node -> node.refusalAt(meta.image().featureLevel()).or(() -> meta.refuseLink(node.id())));
@@ -238,6 +245,18 @@ public final class StoreStack implements AutoCloseable {
             stores.update(image);
         });
         neighbours.watch(reconciler::wake);
+    }
+
+    private void serveRecovery(Routes routes, NodeIdentity identity, LeaderAdvisories advisories, SecureRandom random) {
+        RecoverySetup setup = new RecoverySetup(routes);
+        ClusterRecovery recovery =
+                new ClusterRecovery(meta, identity, host.forcedRecovery(), setup, setup, recoveryThreads, random);
+        routes.serve(RouteService.Kind.RECOVERY, recovery::handle);
+        routes.fence(identity.fence()::state);
+        routes.declaredLost().thenRun(() -> declaredLost.complete(directory.noteDeclaredLost()));
+        api.recoverWith(recovery::run);
+        recovery.start(metaThread);
+        new PendingRecoveries(meta, host, host.forcedRecovery(), advisories::recovered, metaThread).start();
     }
 
     private void tellOfLeaders(MetaLink link, LeaderAdvisories advisories) {
@@ -343,6 +362,11 @@ public final class StoreStack implements AutoCloseable {
                 .applyToEither(membership.damaged().thenApply(found -> "The metadata is damaged"), reason -> reason);
     }
 
+    /** Completes, with a message for the operator, when the node must stop because it was declared lost. */
+    public CompletableFuture<String> declaredLost() {
+        return declaredLost.copy();
+    }
+
     /** The disk's problem; empty if there is none. */
     public Optional<String> diskTrouble() {
         if (host.isDiskFull()) {
@@ -355,6 +379,9 @@ public final class StoreStack implements AutoCloseable {
      * Describes what is still needed to serve clients; empty if nothing, or if only the return of other nodes can help.
      */
     String missing() {
+        if (declaredLost.isDone()) {
+            return "";
+        }
         if (membership.isMember() && meta.group().isEmpty()) {
             return "what this node remembers of its cluster";
         }
@@ -400,6 +427,7 @@ public final class StoreStack implements AutoCloseable {
      * node's leaderships.
      */
     void leave() {
+        membership.leave();
         CompletableFuture.allOf(client.leave(RETIREMENT), groups.prepareStepDown(RETIREMENT))
                 .join();
         handOver.of(host);
@@ -409,6 +437,7 @@ public final class StoreStack implements AutoCloseable {
     public void stop() {
         reconciler.stop();
         membership.stop();
+        recoveryThreads.shutdownNow();
         host.close();
     }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,24 @@ public record CommandLine(Map<String, String> values, List<String> words) {
             flag(Takes.SWITCH, "Print this and exit", "h", "help"),
             flag(Takes.SWITCH, "Print the TLS help and exit", "help_tls"));
 
-    private static final Map<String, Flag> BY_NAME = byName();
+    /** The further flags of each command. */
+    private static final Map<String, List<Flag>> COMMAND_FLAGS = Map.of(
+            "recover",
+                    List.of(
+                            flag(Takes.TEXT, "", "lost"),
+                            flag(Takes.SWITCH, "", "confirm"),
+                            flag(Takes.SWITCH, "", "empty")),
+            "backup", List.of(flag(Takes.TEXT, "", "stream"), flag(Takes.TEXT, "", "account")));
+
+    private static final String COMMANDS = """
+
+            Commands:
+                recover -c FILE [--lost NODE,...] [--empty] [--confirm]
+                    Recover a cluster that has lost a majority. FILE is the configuration of a running node.
+                    Without --confirm, only shows the plan. With --empty, streams without a replica continue empty.
+                backup (-c FILE | --store_dir DIRECTORY) [--account NAME] [--stream NAME] [TARGET]
+                    Write the streams of a stopped node to the directory TARGET. Without TARGET, only lists them.
+            """;
 
     public CommandLine {
         values = Map.copyOf(values);
@@ -93,6 +111,23 @@ public record CommandLine(Map<String, String> values, List<String> words) {
 
     /** Throws {@link UsageException}. */
     public static CommandLine parse(String... arguments) {
+        CommandLine line = parse(byName(List.of()), arguments);
+        List<Flag> further = line.words.isEmpty() ? null : COMMAND_FLAGS.get(line.words.get(0));
+        if (further == null) {
+            return line;
+        }
+        // A command's flags and words may come in any order.
+        Map<String, String> values = new LinkedHashMap<>(line.values);
+        List<String> words = new ArrayList<>();
+        while (!line.words.isEmpty()) {
+            words.add(line.words.get(0));
+            line = parse(byName(further), line.words.stream().skip(1).toArray(String[]::new));
+            values.putAll(line.values);
+        }
+        return new CommandLine(values, words);
+    }
+
+    private static CommandLine parse(Map<String, Flag> flags, String[] arguments) {
         Map<String, String> values = new LinkedHashMap<>();
         int next = 0;
         while (next < arguments.length) {
@@ -107,7 +142,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
             String body = argument.substring(argument.startsWith("--") ? 2 : 1);
             int equals = body.indexOf('=');
             String name = equals < 0 ? body : body.substring(0, equals);
-            Flag flag = BY_NAME.get(name);
+            Flag flag = flags.get(name);
             if (flag == null) {
                 throw new UsageException("flag provided but not defined: -" + name);
             }
@@ -152,7 +187,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
                     + (flag.takes() == Takes.SWITCH ? "" : flag.takes() == Takes.NUMBER ? " <n>" : " <value>");
             usage.append(String.format("    %-38s %s%n", left, flag.description()));
         }
-        return usage.toString();
+        return usage.append(COMMANDS).toString();
     }
 
     private static String check(Flag flag, String name, String value) {
@@ -183,9 +218,9 @@ public record CommandLine(Map<String, String> values, List<String> words) {
         return new Flag(takes, description, List.of(names));
     }
 
-    private static Map<String, Flag> byName() {
+    private static Map<String, Flag> byName(List<Flag> further) {
         Map<String, Flag> byName = new HashMap<>();
-        for (Flag flag : FLAGS) {
+        for (Flag flag : Stream.concat(FLAGS.stream(), further.stream()).toList()) {
             for (String name : flag.names()) {
                 byName.put(name, flag);
             }

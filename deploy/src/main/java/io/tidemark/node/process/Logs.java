@@ -43,6 +43,12 @@ public final class Logs {
         }
     }
 
+    /** Logs only errors, to standard error. */
+    public static void configureForCommand() {
+        configure(new NodeConfig.Logging(false, false, true, false, null));
+        Configurator.setRootLevel(Level.ERROR);
+    }
+
     private static void check(@Nullable Path file) {
         if (file == null) {
             return;

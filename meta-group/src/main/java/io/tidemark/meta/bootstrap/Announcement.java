@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param clientAddress host:port for clients; empty while the node accepts none
  * @param levels the feature levels that its build supports
  * @param isOlderCopy whether it runs on a stale copy of its directory and hasn't caught up
+ * @param generation see {@link io.tidemark.raft.recovery.Fence}
+ * @param isLeaving whether it is shutting down, for example in lame duck mode
  */
 public record Announcement(
         PeerId id,
@@ -28,7 +30,36 @@ public record Announcement(
         String routeAddress,
         String clientAddress,
         FeatureLevels levels,
-        boolean isOlderCopy) {
+        boolean isOlderCopy,
+        long generation,
+        boolean isLeaving) {
+    /** For a node that stays, in a cluster whose meta group was never recovered. */
+    public Announcement(
+            PeerId id,
+            String process,
+            Standing standing,
+            String clusterId,
+            String waitsFor,
+            String raftAddress,
+            String routeAddress,
+            String clientAddress,
+            FeatureLevels levels,
+            boolean isOlderCopy) {
+        this(
+                id,
+                process,
+                standing,
+                clusterId,
+                waitsFor,
+                raftAddress,
+                routeAddress,
+                clientAddress,
+                levels,
+                isOlderCopy,
+                0,
+                false);
+    }
+
     /**
      * Why a cluster at this feature level can't accept the node; empty if it can. A node without a store applies no
      * entries, so its level doesn't matter.
@@ -48,7 +79,18 @@ public record Announcement(
     /** A copy with the given process id and client address. */
     public Announcement from(String saidBy, String clientsAt) {
         return new Announcement(
-                id, saidBy, standing, clusterId, waitsFor, raftAddress, routeAddress, clientsAt, levels, isOlderCopy);
+                id,
+                saidBy,
+                standing,
+                clusterId,
+                waitsFor,
+                raftAddress,
+                routeAddress,
+                clientsAt,
+                levels,
+                isOlderCopy,
+                generation,
+                isLeaving);
     }
 
     /** A copy with the host replaced in all addresses, except in a client address that names its own host. */
@@ -63,7 +105,9 @@ public record Announcement(
                 at(host, routeAddress),
                 hasOwnClientHost() ? clientAddress : at(host, clientAddress),
                 levels,
-                isOlderCopy);
+                isOlderCopy,
+                generation,
+                isLeaving);
     }
 
     private boolean hasOwnClientHost() {

@@ -14,6 +14,7 @@ import io.tidemark.raft.GroupHost;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.stream.model.config.StoreLimits;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,7 @@ public final class Membership {
 
     private boolean busy;
     private boolean closed;
+    private boolean isLeaving;
     private String said = "";
     private @Nullable Announcement announced;
 
@@ -143,6 +145,14 @@ public final class Membership {
         thread.execute(() -> setup = changed);
     }
 
+    /** Any thread. Announces that this node is shutting down, so that no new replica is placed on it. */
+    public void leave() {
+        thread.execute(() -> {
+            isLeaving = true;
+            announce();
+        });
+    }
+
     public void stop() {
         thread.execute(() -> closed = true);
     }
@@ -187,8 +197,21 @@ public final class Membership {
         }
     }
 
+    /** The image's generation is committed, so all survivors of that recovery have stored it. */
+    private void adoptFence(MetaImage image) {
+        identity.fence()
+                .extend(new Fence.State(
+                        image.recoveries().generation(),
+                        Set.of(),
+                        image.recoveries().lost()));
+    }
+
     private void takeStep() {
-        if (busy || closed) {
+        if (closed) {
+            return;
+        }
+        adoptFence(meta.image());
+        if (busy) {
             return;
         }
         announce();
@@ -280,6 +303,7 @@ public final class Membership {
                 .thenAcceptAsync(
                         reply -> {
                             if (present(meta.image())) {
+                                adoptFence(meta.image());
                                 identity.enter(Stage.MEMBER, clusterId);
                                 LOG.info("joined cluster={}", clusterId);
                             }
@@ -427,7 +451,9 @@ public final class Membership {
                 setup.routeAddress(),
                 "",
                 FeatureLevels.BUILD.upTo(setup.featureLevel()),
-                host.isOlderCopy());
+                host.isOlderCopy(),
+                identity.generation(),
+                isLeaving);
         if (!mine.equals(announced)) {
             announced = mine;
             neighbours.announce(mine);

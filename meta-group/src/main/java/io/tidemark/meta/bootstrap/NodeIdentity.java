@@ -1,6 +1,7 @@
 package io.tidemark.meta.bootstrap;
 
 import io.tidemark.raft.PeerId;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,10 +33,12 @@ public final class NodeIdentity {
     private static final String END = "end=";
 
     private final Path file;
+    private final Fence fence;
     private volatile Content content;
 
     private NodeIdentity(Path file, Content content) {
         this.file = file;
+        fence = Fence.open(file.toAbsolutePath().resolveSibling(""));
         this.content = content;
     }
 
@@ -87,6 +90,14 @@ public final class NodeIdentity {
         return identity;
     }
 
+    /** The cluster id in a directory's identity; empty if there is none. Changes no file. */
+    public static Optional<String> clusterIdIn(Path directory) throws IOException {
+        Optional<Content> own = read(directory.resolve(FILE));
+        return (own.isPresent() ? own : read(directory.resolve(COPY)))
+                .map(Content::clusterId)
+                .filter(id -> !id.isEmpty());
+    }
+
     /** Generates a new peer id with a random incarnation. */
     public static PeerId draw(String name, RandomGenerator random) {
         return new PeerId(name, String.format("%08x", random.nextInt()));
@@ -99,6 +110,16 @@ public final class NodeIdentity {
 
     public Stage stage() {
         return content.stage;
+    }
+
+    /** The nodes of this cluster that were declared lost. */
+    public Fence fence() {
+        return fence;
+    }
+
+    /** The generation that this node announces. A joining node learns it from the meta group. */
+    public long generation() {
+        return stage() == Stage.MEMBER ? fence.state().generation() : Fence.ANY_GENERATION;
     }
 
     /** Empty until the node has bootstrapped or joined a cluster. */

@@ -62,6 +62,8 @@ public final class MetaCodec {
                 message.setReportHalted(MetaProto.ReportHalted.newBuilder()
                         .setId(((MetaCommand.ReportHalted) command).id().value())
                         .setReplicasRevision(((MetaCommand.ReportHalted) command).replicasRevision()));
+            case DECLARE_LOST, RESTORE_METADATA, RECOVER_GROUP, REPORT_RECOVERED ->
+                RecoveryCodec.set(message, (RecoveryCommand) command);
             case ONCE -> message.setOnce(onceMessage((MetaCommand.Deduplicated) command));
             case RAISE_FEATURE_LEVEL ->
                 message.setRaiseFeatureLevel(MetaProto.RaiseFeatureLevel.newBuilder()
@@ -133,6 +135,10 @@ public final class MetaCodec {
                         command(message.getOnce().getCommand()));
             case RAISE_FEATURE_LEVEL ->
                 new MetaCommand.RaiseFeatureLevel(message.getRaiseFeatureLevel().getLevel());
+            case DECLARE_LOST -> RecoveryCodec.command(message.getDeclareLost());
+            case RESTORE_METADATA -> RecoveryCodec.command(message.getRestoreMetadata());
+            case RECOVER_GROUP -> RecoveryCodec.command(message.getRecoverGroup());
+            case REPORT_RECOVERED -> RecoveryCodec.command(message.getReportRecovered());
             case KIND_NOT_SET -> throw new IllegalArgumentException("unknown meta command");
         };
     }

@@ -16,7 +16,27 @@ import org.jspecify.annotations.Nullable;
  * A change to the cluster's desired state, as stored in the meta group's log. It carries all nondeterministic inputs,
  * such as ids and peers.
  */
-public sealed interface MetaCommand extends Command {
+public sealed interface MetaCommand extends Command
+        permits MetaCommand.BootstrapCluster,
+                MetaCommand.PutNode,
+                MetaCommand.RemoveNode,
+                MetaCommand.CreateStream,
+                MetaCommand.UpdateStream,
+                MetaCommand.PlaceStream,
+                MetaCommand.CancelMove,
+                MetaCommand.ReportHalted,
+                MetaCommand.DeleteStream,
+                MetaCommand.PutConsumer,
+                MetaCommand.DeleteConsumer,
+                MetaCommand.ReportDestroyed,
+                MetaCommand.ReportDropped,
+                MetaCommand.ReportSettled,
+                MetaCommand.ReportDamaged,
+                MetaCommand.AdvanceRecovery,
+                MetaCommand.ReportApplied,
+                MetaCommand.Deduplicated,
+                MetaCommand.RaiseFeatureLevel,
+                RecoveryCommand {
     Kind kind();
 
     /** The command itself or, for a {@code Once}, the wrapped command. */
@@ -49,7 +69,11 @@ public sealed interface MetaCommand extends Command {
         REPORT_DROPPED,
         REPORT_SETTLED,
         CANCEL_MOVE,
-        REPORT_HALTED
+        REPORT_HALTED,
+        DECLARE_LOST,
+        RESTORE_METADATA,
+        RECOVER_GROUP,
+        REPORT_RECOVERED
     }
 
     /** The bootstrap command, which sets the cluster's id. Rejected unless it is the first command. */

@@ -9,7 +9,7 @@ public sealed interface MetaRequest {
     /**
      * Asks the leader to propose the command. The leader chooses the placement for a create without peers.
      *
-     * @param asker name of the node whose client made the request
+     * @param asker name of the node that should lead the stream if the command places it: for a new stream the node of the requesting client, for an update the present leader
      */
     record Propose(MetaCommand command, String asker) implements MetaRequest {}
 

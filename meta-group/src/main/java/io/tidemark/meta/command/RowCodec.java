@@ -95,16 +95,23 @@ public final class RowCodec {
     }
 
     public static Bytes encode(DesiredConsumer consumer) {
-        return MetaParts.bytes(MetaProto.ConsumerRow.newBuilder()
+        return MetaParts.bytes(consumerMessage(consumer));
+    }
+
+    static MetaProto.ConsumerRow consumerMessage(DesiredConsumer consumer) {
+        return MetaProto.ConsumerRow.newBuilder()
                 .setId(consumer.id())
                 .setConfig(MetaParts.copy(ConfigCodec.encode(consumer.config())))
                 .setCreatedAtNanos(consumer.createdAtNanos())
                 .setRevision(consumer.revision())
-                .build());
+                .build();
     }
 
     public static DesiredConsumer decodeConsumer(Bytes bytes) {
-        MetaProto.ConsumerRow row = MetaParts.parse(MetaProto.ConsumerRow.parser(), bytes);
+        return consumer(MetaParts.parse(MetaProto.ConsumerRow.parser(), bytes));
+    }
+
+    static DesiredConsumer consumer(MetaProto.ConsumerRow row) {
         return new DesiredConsumer(
                 row.getId(),
                 ConfigCodec.decodeConsumer(MetaParts.wrap(row.getConfig())),
@@ -160,6 +167,7 @@ public final class RowCodec {
                                     case JOINING -> MetaProto.HealingPeer.Phase.JOINING;
                                     case RETIRING -> MetaProto.HealingPeer.Phase.RETIRING;
                                     case RETIRED -> MetaProto.HealingPeer.Phase.RETIRED;
+                                    case EXCLUDED -> MetaProto.HealingPeer.Phase.EXCLUDED;
                                 })
                         .build())
                 .toList();
@@ -177,6 +185,7 @@ public final class RowCodec {
                         case JOINING -> Phase.JOINING;
                         case RETIRING -> Phase.RETIRING;
                         case RETIRED -> Phase.RETIRED;
+                        case EXCLUDED -> Phase.EXCLUDED;
                         case UNRECOGNIZED -> throw new IllegalArgumentException("unknown phase of healing");
                     });
         }

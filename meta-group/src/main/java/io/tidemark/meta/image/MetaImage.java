@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param lastStreamNumber the highest number that was given to a stream
  * @param nodes by name: every node that belongs to the cluster
  * @param streams by short number
+ * @param recoveries the lost nodes and the recoveries in progress
  * @param tombstones by stream id: deleted streams whose data isn't destroyed on all nodes yet
  */
 public record MetaImage(
@@ -31,8 +32,9 @@ public record MetaImage(
         int lastStreamNumber,
         Map<String, NodeEntry> nodes,
         Streams streams,
-        Map<StreamId, Tombstone> tombstones) {
-    public static final MetaImage EMPTY = new MetaImage(0, "", 0, 0, Map.of(), Streams.NONE, Map.of());
+        Map<StreamId, Tombstone> tombstones,
+        Recoveries recoveries) {
+    public static final MetaImage EMPTY = new MetaImage(0, "", 0, 0, Map.of(), Streams.NONE, Map.of(), Recoveries.NONE);
 
     public MetaImage(
             long revision,
@@ -42,7 +44,19 @@ public record MetaImage(
             Map<String, NodeEntry> nodes,
             Map<Integer, StreamAssignment> streams,
             Map<StreamId, Tombstone> tombstones) {
-        this(revision, clusterId, featureLevel, lastStreamNumber, nodes, Streams.of(streams), tombstones);
+        this(
+                revision,
+                clusterId,
+                featureLevel,
+                lastStreamNumber,
+                nodes,
+                Streams.of(streams),
+                tombstones,
+                Recoveries.NONE);
+    }
+
+    public MetaImage with(Recoveries next) {
+        return new MetaImage(revision, clusterId, featureLevel, lastStreamNumber, nodes, streams, tombstones, next);
     }
 
     /** The stream of that name in the account. */

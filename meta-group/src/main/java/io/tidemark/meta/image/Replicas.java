@@ -4,10 +4,12 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,12 @@ public record Replicas(
         /** No longer a peer: the leader must remove it once the new peers have joined. */
         RETIRING,
         /** The peer is removed and must drop its data. */
-        RETIRED;
+        RETIRED,
+        /**
+         * The group continues without the peer, which no longer counts towards its majority. If the peer's node is
+         * still in the cluster, it drops its data and joins again.
+         */
+        EXCLUDED;
 
         /** Null after the last phase. */
         public @Nullable Phase next() {
@@ -57,6 +64,7 @@ public record Replicas(
                 case REMOVING -> REMOVED;
                 case REMOVED -> STAGING;
                 case RETIRING -> RETIRED;
+                case EXCLUDED -> JOINING;
                 case STAGING, JOINING, RETIRED -> null;
             };
         }
@@ -83,6 +91,14 @@ public record Replicas(
         return new Replicas(peers, begun, recovery, revision, null, move);
     }
 
+    /** A copy in which the peer, if it is an initial member, is the first leader. */
+    public Replicas ledFirstBy(PeerId leader) {
+        List<PeerId> ordered = initialMembers.stream()
+                .sorted(Comparator.comparing(peer -> !peer.equals(leader)))
+                .toList();
+        return new Replicas(peers, ordered, recovery, revision, former, move);
+    }
+
     /**
      * A copy in which no peer may bootstrap the group any more: an initial member that returns without its replica has
      * lost the seed too.
@@ -100,6 +116,16 @@ public record Replicas(
         return peers.stream().anyMatch(peer -> !initialMembers.contains(peer) && !recovery.containsKey(peer));
     }
 
+    /** A peer that is leaving still helps to bootstrap the group, because the others may have no quorum without it. */
+    public boolean isInitialMember(PeerId peer) {
+        return initialMembers.contains(peer) && isSound(peer);
+    }
+
+    /** Whether the peer creates its replica as an initial member if it has none. */
+    public boolean mayBootstrap(PeerId peer) {
+        return isInitialMember(peer) && (former != null || !hasAddedMembers());
+    }
+
     /** Whether the peer's replica is being recovered or moved. */
     public boolean isRecovering(PeerId peer) {
         return recovery.containsKey(peer);
@@ -108,7 +134,7 @@ public record Replicas(
     /** Whether the peer has lost its replica and hasn't caught up again yet. */
     public boolean isUnderRepair(PeerId peer) {
         Phase phase = recovery.get(peer);
-        return phase == Phase.REMOVING || phase == Phase.REMOVED || phase == Phase.STAGING;
+        return phase == Phase.REMOVING || phase == Phase.REMOVED || phase == Phase.STAGING || phase == Phase.EXCLUDED;
     }
 
     /** The members that the group should have now, excluding replicas that are to be dropped. */
@@ -116,22 +142,55 @@ public record Replicas(
         return peers.stream()
                 .filter(peer -> switch (recovery.getOrDefault(peer, Phase.STAGING)) {
                     case STAGING, JOINING -> true;
-                    case REMOVING, REMOVED, RETIRING, RETIRED -> false;
+                    case REMOVING, REMOVED, RETIRING, RETIRED, EXCLUDED -> false;
                 })
                 .toList();
     }
 
     /** True if fewer than a majority of the replicas are left, so that the acknowledged state can't be determined. */
     public boolean hasLostMajority() {
-        int sound = 0;
-        int all = 0;
-        for (PeerId peer : holders()) {
-            Phase phase = recovery.get(peer);
-            boolean isPart = phase != Phase.JOINING && phase != Phase.RETIRED;
-            all += isPart ? 1 : 0;
-            sound += phase == null || phase == Phase.RETIRING ? 1 : 0;
+        return !hasMajority(this::isSound);
+    }
+
+    /** Whether the peer holds a replica that counts towards the majority. */
+    public boolean isSound(PeerId peer) {
+        Phase phase = recovery.get(peer);
+        return phase == Phase.RETIRING || phase == null && peers.contains(peer);
+    }
+
+    /** The peers of which a majority is needed, including those that have lost their replica. */
+    public List<PeerId> voters() {
+        return holders().stream()
+                .filter(peer -> {
+                    Phase phase = recovery.get(peer);
+                    return phase != Phase.JOINING && phase != Phase.RETIRED && phase != Phase.EXCLUDED;
+                })
+                .toList();
+    }
+
+    /** Whether a majority of the {@link #voters} meets the condition. */
+    public boolean hasMajority(Predicate<PeerId> condition) {
+        List<PeerId> voters = voters();
+        return 2 * voters.stream().filter(condition).count() > voters.size();
+    }
+
+    /**
+     * The replicas after a recovery, which abandons any move. The replica count stays, so other peers are listed as
+     * excluded.
+     *
+     * @param members the voters that the group continues with; at most the replica count
+     */
+    public Replicas recovered(List<PeerId> members, long atRevision) {
+        List<PeerId> next = new ArrayList<>(members);
+        TreeMap<PeerId, Phase> phases = new TreeMap<>();
+        for (PeerId peer : destination()) {
+            if (next.size() < destination().size() && !next.contains(peer)) {
+                next.add(peer);
+                phases.put(peer, Phase.EXCLUDED);
+            }
         }
-        return 2 * sound <= all;
+        holders().stream().filter(peer -> !next.contains(peer)).forEach(peer -> phases.put(peer, Phase.RETIRING));
+        return new Replicas(next, initialMembers, phases, atRevision, former, null);
     }
 
     /** All peers that may hold a replica, desired or not. */
@@ -228,6 +287,6 @@ public record Replicas(
                 peers.stream().map(peer -> peer.equals(old) ? successor : peer).toList();
         return new Replicas(next, initialMembers, recovery, atRevision, former, move)
                 .with(old, null, atRevision)
-                .with(successor, Phase.STAGING, atRevision);
+                .with(successor, recovery.get(old) == Phase.EXCLUDED ? Phase.JOINING : Phase.STAGING, atRevision);
     }
 }

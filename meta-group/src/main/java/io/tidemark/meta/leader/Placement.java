@@ -63,7 +63,7 @@ public final class Placement {
                 .toList());
         List<PeerId> present =
                 chosen.stream().filter(peer -> live.contains(peer.node())).toList();
-        if (chosen.size() < config.replicas() || 2 * present.size() <= config.replicas()) {
+        if (chosen.size() < config.replicas() || !isMajorityLive(chosen, live)) {
             return Optional.empty();
         }
         Map<PeerId, Integer> led = count(image, stream -> stream.peers().subList(0, 1));
@@ -81,7 +81,10 @@ public final class Placement {
      * Chooses the peers for a changing stream: the current peers that may stay, plus new ones as needed. New peers that
      * still hold a replica are preferred, then those that suit all streams that move together.
      *
-     * @return empty if there are too few nodes
+     * <p>Scaling needs a live majority, as creating does. Other changes replace a peer, and only with a live node.
+     *
+     * @param leader name of the stream's leader, which stays if any peer does; empty if it is unknown
+     * @return empty if there are too few nodes, or too few live ones
      */
     public static Optional<List<PeerId>> change(
             MetaImage image,
@@ -89,8 +92,10 @@ public final class Placement {
             StreamAssignment stream,
             StreamConfig config,
             Move.MoveTarget target,
+            String leader,
             PlacementPolicy policy) {
         String leaving = target.leaving();
+        boolean scales = target.cause() == Move.Cause.SCALE;
         Map<PeerId, Phase> phases = stream.replicas().recovery();
         List<StreamPlacement> companions = target.cause() == Move.Cause.WHOLE_GROUP
                 ? image.streams().in(stream.group()).stream()
@@ -103,7 +108,8 @@ public final class Placement {
                 .filter(peer -> !peer.node().equals(leaving) && image.isMember(peer))
                 .filter(peer -> suitability.isTagged(node(image, peer)))
                 .sorted(Comparator.comparing((PeerId peer) -> !live.contains(peer.node()))
-                        .thenComparing(peer -> stream.replicas().isRecovering(peer)))
+                        .thenComparing(peer -> stream.replicas().isRecovering(peer))
+                        .thenComparing(peer -> !peer.node().equals(leader)))
                 .limit(config.replicas())
                 .toList();
         // Current peers stay, even if two of them share a tag that should be unique.
@@ -112,15 +118,15 @@ public final class Placement {
         int moving = moving(image, stream, target);
         List<PeerId> next = new ArrayList<>(present);
         image.nodes().values().stream()
-                .filter(node -> live.contains(node.name())
+                .filter(node -> (scales || live.contains(node.name()))
                         && !node.name().equals(leaving)
                         && !stream.peers().contains(node.raft().id())
                         && phases.get(node.raft().id()) != Phase.RETIRED
                         && node.hasTags(target.tags())
                         && suitability.fits(node))
-                .sorted(Comparator.comparing((NodeEntry node) ->
-                                !loads.takesGroup(node.raft().id())
-                                        || !loads.takesStreams(node.raft().id(), moving))
+                .sorted(Comparator.comparing((NodeEntry node) -> !live.contains(node.name()))
+                        .thenComparing(node -> !loads.takesGroup(node.raft().id())
+                                || !loads.takesStreams(node.raft().id(), moving))
                         .thenComparing(node -> !phases.containsKey(node.raft().id()))
                         .thenComparing(node -> !companions.stream().allMatch(other -> node.hasTags(other.tags())))
                         .thenComparingInt(node -> loads.streams(node.raft().id()))
@@ -129,7 +135,13 @@ public final class Placement {
                 .map(node -> node.raft().id())
                 .limit(config.replicas() - present.size())
                 .forEach(next::add);
-        return next.size() < config.replicas() ? Optional.empty() : Optional.of(List.copyOf(next));
+        return next.size() < config.replicas() || scales && !isMajorityLive(next, live)
+                ? Optional.empty()
+                : Optional.of(List.copyOf(next));
+    }
+
+    private static boolean isMajorityLive(List<PeerId> peers, Set<String> live) {
+        return 2 * peers.stream().filter(peer -> live.contains(peer.node())).count() > peers.size();
     }
 
     /** How many streams a new peer receives through the move. */

@@ -126,13 +126,14 @@ final class GroupPlan {
 
     private static void meta(PlanInput now, List<Step> steps) {
         MetaMembership.next(now.meta().members(), now.image().nodes(), now.live())
+                .or(() -> MetaMembership.withoutAbsent(
+                        now.meta().members(), now.meta().absent(), now.live()))
                 .ifPresent(wanted -> steps.add(changeMeta(now, wanted)));
-        for (Peer member : now.meta().members()) {
-            NodeEntry node = now.image().nodes().get(member.id().node());
-            if (node != null
-                    && node.raft().id().equals(member.id())
-                    && node.raft().kind() != member.kind()) {
-                steps.add(new Step.RecordKind(node.with(member.kind())));
+        for (NodeEntry node : now.image().nodes().values()) {
+            boolean votes = now.meta().members().stream()
+                    .anyMatch(member -> member.id().equals(node.raft().id()) && member.kind() == Peer.Kind.VOTER);
+            if (votes != (node.raft().kind() == Peer.Kind.VOTER)) {
+                steps.add(new Step.RecordKind(node.with(votes ? Peer.Kind.VOTER : Peer.Kind.LISTENER)));
             }
         }
         for (Collection<StreamAssignment> streams : now.image().streams().groups()) {
@@ -142,7 +143,9 @@ final class GroupPlan {
             if (hasLost
                     && !stream.replicas().hasLostMajority()
                     && !stream.replicas().areMembersChanging()
-                    && Placement.change(now.image(), now.live(), stream, stream.config(), REPLACE_LOST, now.policy())
+                    && !now.image().recoveries().pending().containsKey(stream.group())
+                    && Placement.change(
+                                    now.image(), now.staying(), stream, stream.config(), REPLACE_LOST, "", now.policy())
                             .isPresent()) {
                 steps.add(new Step.PlaceAgain(stream));
             }

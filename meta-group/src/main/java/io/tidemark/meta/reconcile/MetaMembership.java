@@ -12,12 +12,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Computes the meta group's next membership: one, three or five voters, with all further nodes as listeners. Voters are
- * added or removed one at a time. A second or fourth voter is added only if the next one is also available, because two
- * voters tolerate less than one does.
+ * Computes the meta group's next membership: an odd number of voters up to seven, with all further nodes as listeners. Voters are
+ * added or removed one at a time. An even number of voters tolerates no more failures than one voter fewer, so the group grows only if two candidates are available.
  */
 final class MetaMembership {
-    private static final int MAX_VOTERS = 5;
+    private static final int MAX_VOTERS = 7;
 
     private MetaMembership() {}
 
@@ -84,6 +83,25 @@ final class MetaMembership {
         }
         next.sort(Comparator.comparing(Peer::id));
         return kinds(next).equals(kinds(current)) ? Optional.empty() : Optional.of(next);
+    }
+
+    /**
+     * The members without one absent voter, if a running listener can take its place. {@link #next} then promotes that
+     * listener, and adds the absent node as a listener when it returns.
+     */
+    static Optional<List<Peer>> withoutAbsent(List<Peer> current, Set<PeerId> absent, Set<String> live) {
+        boolean hasSubstitute = current.stream()
+                .anyMatch(member -> member.kind() == Peer.Kind.LISTENER
+                        && !absent.contains(member.id())
+                        && live.contains(member.id().node()));
+        return current.stream()
+                .filter(member -> hasSubstitute
+                        && member.kind() == Peer.Kind.VOTER
+                        && absent.contains(member.id())
+                        && !live.contains(member.id().node()))
+                .findFirst()
+                .map(voter ->
+                        current.stream().filter(member -> !member.equals(voter)).toList());
     }
 
     private static boolean grows(int voters, int candidates) {

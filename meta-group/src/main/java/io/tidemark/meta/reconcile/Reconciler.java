@@ -127,11 +127,7 @@ public final class Reconciler {
             Set<String> live = new HashSet<>(link.connected());
             live.add(host.self().node());
             boolean leads = group.leadership().isLeader();
-            List<Peer> members = leads
-                    ? group.status().members().stream()
-                            .map(member -> member.peer())
-                            .toList()
-                    : List.of();
+            List<GroupStatus.Member> members = leads ? group.status().members() : List.of();
             return new PlanInput(
                     meta.image(),
                     upToDate,
@@ -142,8 +138,9 @@ public final class Reconciler {
                     led(),
                     whole(),
                     live,
+                    link.leaving(),
                     meta.policy(),
-                    new PlanInput.MetaMembers(group.id(), leads, members));
+                    PlanInput.MetaMembers.of(group.id(), leads, members));
         });
     }
 
@@ -347,7 +344,9 @@ public final class Reconciler {
     }
 
     private CompletableFuture<MetaReply> leave(StreamAssignment stream) {
-        LOG.info("dropping the damaged copy of stream {}", stream.config().name());
+        LOG.info(
+                "dropping this node's former replica of stream {}",
+                stream.config().name());
         return host.leave(stream.group()).thenCompose(durable -> advance(stream, host.self()));
     }
 
@@ -421,7 +420,8 @@ public final class Reconciler {
                 .filter(peer -> !stream.replicas().isRecovering(peer))
                 .toList();
         return "stream " + stream.config().name()
-                + " has lost a majority of its copies; it stays down, and what is left" + " is kept: " + left;
+                + " has lost a majority of its copies; it stays down until it is recovered (tidemark recover), and what is left is kept: "
+                + left;
     }
 
     private static List<String> names(List<Peer> peers) {

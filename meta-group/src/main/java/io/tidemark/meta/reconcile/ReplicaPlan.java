@@ -7,7 +7,6 @@ import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +28,22 @@ final class ReplicaPlan {
         boolean damaged = now.damaged().contains(group);
         boolean wanted = replicas.peers().contains(now.self()) || phase == Phase.RETIRING;
         if (now.running().contains(group)) {
-            boolean stays = wanted && !damaged && phase != Phase.REMOVED && phase != Phase.RETIRED;
+            boolean stays =
+                    wanted && !damaged && phase != Phase.REMOVED && phase != Phase.RETIRED && phase != Phase.EXCLUDED;
             return stays ? Optional.empty() : Optional.of(new Step.Stop(group));
         }
+        if (phase == Phase.EXCLUDED) {
+            boolean isNeeded = !now.upToDate()
+                    || !now.image().isMember(now.self())
+                    || now.image().recoveries().pending().containsKey(group);
+            return isNeeded ? Optional.empty() : Optional.of(new Step.Leave(stream));
+        }
         boolean held = now.onDisk().contains(group);
-        boolean founds =
-                isInitialMember(now.self(), replicas) && (replicas.former() != null || !replicas.hasAddedMembers());
+        boolean founds = replicas.mayBootstrap(now.self());
         if (phase == Phase.RETIRED || phase == Phase.RETIRING && (damaged || !held && !founds)) {
-            return phase == Phase.RETIRED && now.upToDate() ? Optional.of(new Step.Leave(stream)) : Optional.empty();
+            return phase == Phase.RETIRED && now.upToDate() && !mayBeLastCopy(now, replicas)
+                    ? Optional.of(new Step.Leave(stream))
+                    : Optional.empty();
         }
         if (!wanted || !now.upToDate() && (!held || phase == Phase.REMOVED)) {
             return Optional.empty();
@@ -48,10 +55,15 @@ final class ReplicaPlan {
         if (damaged || lacksContent || !held && !founds && phase != Phase.STAGING && phase != Phase.JOINING) {
             return phase == Phase.REMOVING ? Optional.empty() : Optional.of(damaged(now.self(), stream));
         }
-        if (!held && replicas.hasLostMajority()) {
+        if (!held && (replicas.hasLostMajority() || !now.image().isMember(now.self()))) {
             return Optional.empty(); // no quorum is left to catch it up
         }
-        return initialMembers(now, stream, held).map(initialMembers -> new Step.Start(stream, initialMembers));
+        return Optional.of(new Step.Start(stream, initialMembers(now, replicas)));
+    }
+
+    /** While all peers are away, an operator may need the outdated replica for a backup. */
+    private static boolean mayBeLastCopy(PlanInput now, Replicas replicas) {
+        return replicas.peers().stream().noneMatch(peer -> now.live().contains(peer.node()));
     }
 
     private static Step damaged(PeerId self, StreamAssignment stream) {
@@ -67,29 +79,20 @@ final class ReplicaPlan {
         return former == null || now.onDisk().contains(former) && !now.damaged().contains(former);
     }
 
-    /** A peer that is leaving still helps to bootstrap the group, because the others may have no quorum without it. */
-    private static boolean isInitialMember(PeerId self, Replicas replicas) {
-        Phase phase = replicas.recovery().get(self);
-        return replicas.initialMembers().contains(self) && (phase == null || phase == Phase.RETIRING);
-    }
-
     /**
-     * For an initial member, the group's initial members with their nodes' addresses; an empty list for a staged
-     * member. If one's node has left the cluster, it has no address: data on disk is then recovered without the list,
-     * but no new group is bootstrapped.
+     * For an initial member, the group's initial members with their nodes' addresses; an empty list for a staged member.
+     * A node that has left the cluster has no address and gets this node's, which refuses requests for other peers.
      */
-    private static Optional<List<Peer>> initialMembers(PlanInput now, StreamAssignment stream, boolean held) {
-        if (!isInitialMember(now.self(), stream.replicas())) {
-            return Optional.of(List.of());
+    private static List<Peer> initialMembers(PlanInput now, Replicas replicas) {
+        NodeEntry own = now.image().nodes().get(now.self().node());
+        if (own == null || !replicas.isInitialMember(now.self())) {
+            return List.of();
         }
-        List<Peer> initialMembers = new ArrayList<>();
-        for (PeerId id : stream.replicas().initialMembers()) {
-            NodeEntry node = now.image().nodes().get(id.node());
-            if (node == null) {
-                return held ? Optional.of(List.of()) : Optional.empty();
-            }
-            initialMembers.add(new Peer(id, node.raft().address(), Peer.Kind.VOTER));
-        }
-        return Optional.of(initialMembers);
+        return replicas.initialMembers().stream()
+                .map(id -> new Peer(
+                        id,
+                        now.image().nodes().getOrDefault(id.node(), own).raft().address(),
+                        Peer.Kind.VOTER))
+                .toList();
     }
 }

@@ -28,7 +28,9 @@ final class StreamMembers {
             boolean removed = (phase == Phase.REMOVING || phase == Phase.RETIRING) && !ids.contains(peer);
             boolean takenIn = (phase == Phase.STAGING || phase == Phase.JOINING) && ids.contains(peer);
             // A node that was removed from the cluster will never report that it dropped its replica.
-            boolean isGone = phase == Phase.RETIRED && !now.image().isMember(peer);
+            boolean isGone = !now.image().isMember(peer)
+                    && (phase == Phase.RETIRED
+                            || phase == Phase.REMOVED && now.image().featureLevel() >= 7);
             if (removed || takenIn || isGone) {
                 steps.add(new Step.AdvanceRecovery(stream, peer));
             }

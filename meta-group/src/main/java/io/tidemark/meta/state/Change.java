@@ -1,25 +1,33 @@
 package io.tidemark.meta.state;
 
 import io.tidemark.meta.command.ClusterRow;
+import io.tidemark.meta.command.RecoveryCodec;
 import io.tidemark.meta.command.RowCodec;
+import io.tidemark.meta.image.GroupRecovery;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.Holding;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Recoveries;
 import io.tidemark.meta.image.Replicas;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.image.Streams;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
+import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.DesiredConsumers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,17 +36,19 @@ import java.util.TreeSet;
 /** The change made by one accepted command: writes the rows and builds the new image in step. */
 final class Change {
     private final WriteBatch batch;
-    private final ClusterRow before;
+
     private final TreeMap<String, NodeEntry> nodes;
     private final SortedMap<StreamId, Tombstone> tombstones;
     private Streams streams;
     private String clusterId;
     private int featureLevel;
     private int lastStreamNumber;
+    private long revision;
+    private Recoveries recoveries;
 
     Change(MetaImage image, WriteBatch batch) {
         this.batch = batch;
-        this.before = MetaTables.cluster(batch);
+        ClusterRow before = MetaTables.cluster(batch);
         this.nodes = new TreeMap<>(image.nodes());
         this.streams = image.streams();
         this.tombstones = sortedById();
@@ -46,6 +56,8 @@ final class Change {
         this.clusterId = before.clusterId();
         this.featureLevel = before.featureLevel();
         this.lastStreamNumber = before.lastStreamNumber();
+        this.revision = before.revision() + 1;
+        this.recoveries = image.recoveries();
     }
 
     static SortedMap<StreamId, Tombstone> sortedById() {
@@ -54,7 +66,53 @@ final class Change {
 
     /** The revision that this change creates. */
     long revision() {
-        return before.revision() + 1;
+        return revision;
+    }
+
+    /** Starts a generation, whose revisions and stream numbers are higher than the given ones. */
+    void beginGeneration(long generation, long usedRevision, int usedStreamNumber) {
+        revision = Math.max(revision, usedRevision + 1);
+        CommandDeduplication.forgetAllBefore(batch, revision);
+        lastStreamNumber = Math.max(lastStreamNumber, usedStreamNumber);
+        recoveries = new Recoveries(generation, recoveries.lost(), recoveries.pending());
+        batch.put(
+                MetaTables.META,
+                MetaTables.GENERATION,
+                new BytesWriter(8).i64(generation).toBytes());
+    }
+
+    void declareLost(PeerId peer) {
+        Set<PeerId> lost = new TreeSet<>(recoveries.lost());
+        lost.add(peer);
+        recoveries = new Recoveries(recoveries.generation(), lost, recoveries.pending());
+        batch.put(MetaTables.META, MetaTables.lostPeer(peer), Bytes.EMPTY);
+    }
+
+    void putRecovery(GroupRecovery recovery) {
+        Map<GroupId, GroupRecovery> pending = new LinkedHashMap<>(recoveries.pending());
+        pending.put(recovery.group(), recovery);
+        recoveries = new Recoveries(recoveries.generation(), recoveries.lost(), pending);
+        batch.put(MetaTables.META, MetaTables.recovery(recovery.group()), RecoveryCodec.encode(recovery));
+    }
+
+    void removeRecovery(GroupId group) {
+        Map<GroupId, GroupRecovery> pending = new LinkedHashMap<>(recoveries.pending());
+        pending.remove(group);
+        recoveries = new Recoveries(recoveries.generation(), recoveries.lost(), pending);
+        batch.delete(MetaTables.META, MetaTables.recovery(group));
+    }
+
+    /** Replaces all consumers of the stream, and writes the stream's row. */
+    void putConsumers(StreamAssignment stream, List<DesiredConsumer> consumers) {
+        Bytes rows = MetaTables.consumers(stream.number());
+        batch.deleteRange(MetaTables.META, rows, rows.prefixEnd());
+        for (DesiredConsumer consumer : consumers) {
+            batch.put(
+                    MetaTables.META,
+                    MetaTables.consumer(stream.number(), consumer.config().name()),
+                    RowCodec.encode(consumer));
+        }
+        putStream(stream.with(DesiredConsumers.of(consumers), revision));
     }
 
     void clusterId(String id) {
@@ -106,7 +164,12 @@ final class Change {
         removePeer(old);
         for (StreamAssignment stream : List.copyOf(streams.values())) {
             if (stream.peers().contains(old)) {
-                putStream(stream.with(stream.replicas().replaced(old, successor, revision())));
+                Replicas replaced = stream.replicas().replaced(old, successor, revision());
+                // A peer that was still joining didn't count towards the majority, so its successor doesn't either.
+                boolean wasJoining =
+                        featureLevel >= 7 && stream.replicas().recovery().get(old) == Replicas.Phase.JOINING;
+                putStream(stream.with(
+                        wasJoining ? replaced.with(successor, Replicas.Phase.JOINING, revision()) : replaced));
             }
         }
     }
@@ -120,6 +183,11 @@ final class Change {
     void putStream(StreamAssignment stream) {
         streams = streams.with(stream);
         batch.put(MetaTables.META, MetaTables.stream(stream.number()), RowCodec.encode(stream));
+    }
+
+    /** The stream as changed so far. */
+    Optional<StreamAssignment> stream(int number) {
+        return Optional.ofNullable(streams.get(number));
     }
 
     /** Whether the group holds more than one stream. */
@@ -160,7 +228,9 @@ final class Change {
         List<PeerId> remaining =
                 holders.stream().filter(peer -> !wasRemoved(peer)).toList();
         // During a membership change, any single member may be a majority.
-        int members = replicas.isMoving() ? 1 : holders.size();
+        int members = replicas.isMoving()
+                ? 1
+                : holders.size() - Collections.frequency(replicas.recovery().values(), Replicas.Phase.EXCLUDED);
         put(new Tombstone(id, stream.number(), group, held, remaining, members));
     }
 
@@ -205,6 +275,11 @@ final class Change {
 
     /** Writes the remaining rows and returns the new image. */
     MetaImage commit() {
+        for (GroupId group : recoveries.pending().keySet()) {
+            if (!streams.isInUse(group)) {
+                removeRecovery(group);
+            }
+        }
         ClusterRow row = new ClusterRow(revision(), clusterId, featureLevel, lastStreamNumber);
         batch.put(MetaTables.META, MetaTables.CLUSTER, RowCodec.encode(row));
         CommandDeduplication.forget(batch, revision());
@@ -215,7 +290,8 @@ final class Change {
                 lastStreamNumber,
                 Collections.unmodifiableMap(nodes),
                 streams,
-                Collections.unmodifiableMap(tombstones));
+                Collections.unmodifiableMap(tombstones),
+                recoveries);
     }
 
     private void put(Tombstone tombstone) {

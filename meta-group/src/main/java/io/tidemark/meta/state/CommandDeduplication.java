@@ -81,6 +81,13 @@ final class CommandDeduplication {
                 MetaTables.META, MetaTables.once(revision), RowCodec.encode(new DeduplicationRow(command.id(), reply)));
     }
 
+    /** Drops all revisions that are no longer remembered after a jump to this one. */
+    static void forgetAllBefore(WriteBatch batch, long revision) {
+        if (revision > REMEMBERED_REVISIONS) {
+            batch.deleteRange(MetaTables.META, MetaTables.once(0), MetaTables.once(revision - REMEMBERED_REVISIONS));
+        }
+    }
+
     /** Drops the oldest remembered revision each time a new one is created. */
     static void forget(WriteBatch batch, long revision) {
         if (revision > REMEMBERED_REVISIONS) {

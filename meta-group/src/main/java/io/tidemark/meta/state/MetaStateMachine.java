@@ -4,6 +4,7 @@ import io.tidemark.meta.command.MetaCodec;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaEffect;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.command.RecoveryCommand;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
@@ -89,6 +90,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             case REPORT_APPLIED -> reportApplied((MetaCommand.ReportApplied) command, batch);
             case REPORT_DROPPED -> reportDropped((MetaCommand.ReportDropped) command, batch);
             case REPORT_SETTLED -> reportSettled((MetaCommand.ReportSettled) command, batch);
+            case DECLARE_LOST, RESTORE_METADATA, RECOVER_GROUP, REPORT_RECOVERED ->
+                recover((RecoveryCommand) command, batch);
             case ONCE -> once(position, (MetaCommand.Deduplicated) command, batch);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel((MetaCommand.RaiseFeatureLevel) command, batch);
         };
@@ -107,6 +110,15 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             repeats.remember(batch, command, image.revision(), outcome.reply());
         }
         return outcome;
+    }
+
+    private Outcome<MetaReply, MetaEffect> recover(RecoveryCommand command, WriteBatch batch) {
+        Change change = new Change(image, batch);
+        return switch (new RecoveryChanges(image, change).apply(command)) {
+            case CHANGED -> done(change);
+            case UNCHANGED -> unchanged();
+            case OUTDATED -> refused(JetStreamApiError.NO_SUITABLE_PEERS.with("its replicas have changed meanwhile"));
+        };
     }
 
     private Outcome<MetaReply, MetaEffect> found(MetaCommand.BootstrapCluster command, WriteBatch batch) {
@@ -260,7 +272,9 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return refused(JetStreamApiError.NO_SUITABLE_PEERS.with(
                     "a copy of the stream is being repaired or moved: try again"));
         }
-        StreamAssignment own = stream.with(stream.replicas().splitFrom(stream.group(), change.revision()));
+        Replicas split = stream.replicas().splitFrom(stream.group(), change.revision());
+        StreamAssignment own = stream.with(
+                image.featureLevel() >= 7 ? split.ledFirstBy(command.peers().get(0)) : split);
         change.putStream(placed.in(apart, Moves.begun(own, command, position.timeNanos(), change.revision())));
         return updated(change, stream, "");
     }
@@ -446,7 +460,15 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             return unchanged();
         }
         Change change = new Change(image, batch);
-        change.putReplicas(stream.get(), stream.get().replicas().with(command.peer(), phase.next(), change.revision()));
+        // A node that has left the cluster won't stage its replica again.
+        boolean isGone = image.featureLevel() >= 7
+                && !image.isMember(command.peer())
+                && (phase == Replicas.Phase.REMOVED || phase == Replicas.Phase.EXCLUDED);
+        change.putReplicas(
+                stream.get(),
+                stream.get()
+                        .replicas()
+                        .with(command.peer(), isGone ? Replicas.Phase.EXCLUDED : phase.next(), change.revision()));
         return done(change);
     }
 

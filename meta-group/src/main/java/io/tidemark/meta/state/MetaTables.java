@@ -2,12 +2,16 @@ package io.tidemark.meta.state;
 
 import io.tidemark.meta.command.ClusterRow;
 import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.RecoveryCodec;
 import io.tidemark.meta.command.RowCodec;
+import io.tidemark.meta.image.GroupRecovery;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Recoveries;
 import io.tidemark.meta.image.StreamId;
+import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
@@ -18,8 +22,12 @@ import io.tidemark.storage.Table;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -28,8 +36,11 @@ import java.util.function.BiConsumer;
  * <pre>
  *   key                                    value
  *   c                                      ClusterRow
+ *   g                                      generation (8)      of the meta group's last recovery
+ *   l  peer id                             -             declared lost
  *   n  node name                           NodeEntry
  *   o  revision (8)                        DeduplicationRow       the command that created it
+ *   p  group id                            GroupRecovery
  *   r  peer id                             -             removed permanently
  *   s  stream number (4)                   StreamRow
  *   t  stream id                           Tombstone
@@ -40,6 +51,9 @@ public final class MetaTables {
     public static final Table META = new Table("meta", Table.Values.SMALL);
 
     static final Bytes CLUSTER = Bytes.utf8("c");
+    static final Bytes GENERATION = Bytes.utf8("g");
+    private static final Bytes LOST_PEERS = Bytes.utf8("l");
+    private static final Bytes RECOVERIES = Bytes.utf8("p");
     private static final Bytes NODES = Bytes.utf8("n");
     private static final Bytes ONCE = Bytes.utf8("o");
     private static final Bytes REMOVED_PEERS = Bytes.utf8("r");
@@ -59,6 +73,14 @@ public final class MetaTables {
 
     static Bytes removedPeer(PeerId peer) {
         return REMOVED_PEERS.concat(Bytes.utf8(peer.toString()));
+    }
+
+    static Bytes lostPeer(PeerId peer) {
+        return LOST_PEERS.concat(Bytes.utf8(peer.toString()));
+    }
+
+    static Bytes recovery(GroupId group) {
+        return RECOVERIES.concat(Bytes.utf8(group.toString()));
     }
 
     static Bytes stream(int number) {
@@ -109,13 +131,26 @@ public final class MetaTables {
             tombstones.put(tombstone.id(), tombstone);
         });
         return new MetaImage(
-                cluster.revision(),
-                cluster.clusterId(),
-                cluster.featureLevel(),
-                cluster.lastStreamNumber(),
-                Collections.unmodifiableMap(nodes),
-                Collections.unmodifiableMap(streams),
-                Collections.unmodifiableMap(tombstones));
+                        cluster.revision(),
+                        cluster.clusterId(),
+                        cluster.featureLevel(),
+                        cluster.lastStreamNumber(),
+                        Collections.unmodifiableMap(nodes),
+                        Collections.unmodifiableMap(streams),
+                        Collections.unmodifiableMap(tombstones))
+                .with(recoveries(reads));
+    }
+
+    private static Recoveries recoveries(Reads reads) {
+        Bytes generation = reads.get(META, GENERATION);
+        Set<PeerId> lost = new TreeSet<>();
+        each(reads, LOST_PEERS, (key, value) -> lost.add(PeerId.parse(key.utf8())));
+        Map<GroupId, GroupRecovery> pending = new LinkedHashMap<>();
+        each(
+                reads,
+                RECOVERIES,
+                (key, value) -> pending.put(GroupId.parse(key.utf8()), RecoveryCodec.decodeRecovery(value)));
+        return new Recoveries(generation == null ? 0 : new BytesReader(generation).i64(), lost, pending);
     }
 
     /** The revision of the rows. */

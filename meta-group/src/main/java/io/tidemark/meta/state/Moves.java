@@ -47,16 +47,14 @@ final class Moves {
      * can't be cancelled.
      */
     static Replicas without(Replicas replicas, PeerId lost, long revision) {
+        if (replicas.recovery().get(lost) == Phase.EXCLUDED) {
+            return replicas;
+        }
         Replicas next = replicas.with(lost, Phase.REMOVING, revision);
         if (replicas.move() != null || replicas.recovery().get(lost) != Phase.JOINING || !next.hasLostMajority()) {
             return next;
         }
-        List<PeerId> origin = replicas.holders().stream()
-                .filter(peer -> {
-                    Phase phase = replicas.recovery().get(peer);
-                    return phase != Phase.JOINING && phase != Phase.RETIRED;
-                })
-                .toList();
+        List<PeerId> origin = replicas.voters();
         return origin.size() != replicas.peers().size()
                 ? next
                 : next.during(new Move(Move.Cause.WHOLE_GROUP, 0, origin, StreamPlacement.ANYWHERE, origin), revision);

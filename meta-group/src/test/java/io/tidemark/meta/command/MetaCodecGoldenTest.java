@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.meta.Samples;
+import io.tidemark.meta.image.GroupRecovery;
 import io.tidemark.meta.image.MetaImage.Holding;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.Tombstone;
@@ -13,6 +14,7 @@ import io.tidemark.meta.image.Successor;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.StoreLimits;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,8 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +65,26 @@ class MetaCodecGoldenTest {
                     Samples.group(8)),
             new MetaCommand.PlaceStream(STREAM, null, new Move.MoveTarget(Move.Cause.RELOCATION, "n3", List.of("ssd"))),
             new MetaCommand.CancelMove(STREAM),
-            new MetaCommand.ReportHalted(STREAM, 17));
+            new MetaCommand.ReportHalted(STREAM, 17),
+            new RecoveryCommand.DeclareLost(List.of(Samples.peer("n2"), Samples.peer("n3"))),
+            new RecoveryCommand.RestoreMetadata(
+                    1,
+                    18,
+                    9,
+                    List.of(new RecoveryCommand.AppliedConfig(
+                            STREAM,
+                            Samples.stream("ORDERS", "orders.*"),
+                            List.of(new DesiredConsumer("c0ffee", Samples.consumer("worker"), 5, 18)))),
+                    new TreeMap<>(Map.of(7, Samples.group(8)))),
+            new RecoveryCommand.RecoverGroup(
+                    Samples.group(7),
+                    19,
+                    new GroupRecovery(
+                            Samples.group(7),
+                            4,
+                            List.of(Samples.peer("n1")),
+                            List.of(new GroupRecovery.RecoveredStream(7, 10, 11, true)))),
+            new RecoveryCommand.ReportRecovered(Samples.group(7), 4));
 
     @Test
     void commandsKeepTheirBytes() throws IOException {

@@ -167,6 +167,7 @@ class PlacementTest {
                         stream,
                         placed(2, "ssd"),
                         new Move.MoveTarget(Move.Cause.RELOCATION, ""),
+                        "",
                         POLICY))
                 .contains(List.of(Samples.peer("n1"), Samples.peer("n2")));
         assertThat(Placement.change(
@@ -175,6 +176,7 @@ class PlacementTest {
                         stream,
                         placed(2),
                         new Move.MoveTarget(Move.Cause.RELOCATION, ""),
+                        "",
                         POLICY))
                 .contains(stream.peers());
     }
@@ -182,6 +184,34 @@ class PlacementTest {
     private static Optional<List<PeerId>> choose(
             MetaImage image, int replicas, PlacementPolicy policy, String... tags) {
         return Placement.choose(image, NODES.keySet(), placed(replicas, tags), "", policy);
+    }
+
+    @Test
+    void scalingNeedsALiveMajorityAsCreatingDoes() {
+        StreamAssignment stream = stream("n1");
+        Move.MoveTarget scale = new Move.MoveTarget(Move.Cause.SCALE, "");
+
+        assertThat(Placement.change(image(Map.of()), Set.of("n1", "n3"), stream, asked(3), scale, "", POLICY)
+                        .orElseThrow())
+                .hasSize(3)
+                .startsWith(Samples.peer("n1"), Samples.peer("n3"));
+        assertThat(Placement.change(image(Map.of()), Set.of("n1"), stream, asked(3), scale, "", POLICY))
+                .isEmpty();
+    }
+
+    @Test
+    void scalingDownKeepsTheLeader() {
+        StreamAssignment stream = stream(List.of(Samples.peer("n1"), Samples.peer("n2"), Samples.peer("n3")));
+
+        assertThat(Placement.change(
+                        image(Map.of()),
+                        NODES.keySet(),
+                        stream,
+                        asked(1),
+                        new Move.MoveTarget(Move.Cause.SCALE, ""),
+                        "n3",
+                        POLICY))
+                .contains(List.of(Samples.peer("n3")));
     }
 
     private static StreamConfig placed(int replicas, String... tags) {

@@ -6,11 +6,13 @@ import static io.tidemark.meta.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.meta.Samples;
+import io.tidemark.meta.image.GroupRecovery;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.Holding;
 import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
+import io.tidemark.meta.image.Recoveries;
 import io.tidemark.meta.image.Replicas;
 import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
@@ -92,12 +94,24 @@ class GroupPlanTest {
     }
 
     @Test
-    void aStreamIsNotFormedAroundANodeThatIsGone() {
+    void anInitialMemberThatHasLeftTheClusterStaysInTheFirstConfiguration() {
         here.image = image(STREAM, node("n1"));
 
-        assertThat(here.steps()).isEmpty();
+        Step.Start start = (Step.Start) here.steps().get(0);
+
+        assertThat(start.initialMembers()).extracting(Peer::id).isEqualTo(STREAM.peers());
+    }
+
+    @Test
+    void anExcludedReplicaIsDroppedOnlyAfterItsGroupIsRecovered() {
+        here.image = image(THREE);
         here.onDisk = Set.of(group(1));
-        assertThat(here.steps()).containsExactly(new Step.Start(STREAM, List.of()));
+        here.recovery("n1", Phase.EXCLUDED);
+        assertThat(here.steps()).singleElement().isInstanceOf(Step.Leave.class);
+
+        GroupRecovery pending = new GroupRecovery(group(1), 2, List.of(Samples.peer("n2")), List.of());
+        here.image = here.image.with(new Recoveries(0, Set.of(), Map.of(group(1), pending)));
+        assertThat(here.steps()).isEmpty();
     }
 
     @Test
@@ -447,6 +461,8 @@ class GroupPlanTest {
         assertThat(here.steps()).containsExactly(new Step.Stop(group(1)));
         here.running = Set.of();
         assertThat(here.steps()).containsExactly(new Step.Leave(stream()));
+        here.live = Set.of("n1");
+        assertThat(here.steps()).as("the last copy may be this one").isEmpty();
     }
 
     @Test
@@ -606,8 +622,9 @@ class GroupPlanTest {
                     led,
                     whole,
                     live,
+                    Set.of(),
                     PlacementPolicy.of(1, ""),
-                    new PlanInput.MetaMembers(META, leads, members)));
+                    new PlanInput.MetaMembers(META, leads, members, Set.of())));
         }
     }
 }

@@ -48,11 +48,6 @@ class MetaMembershipTest {
     }
 
     @Test
-    void nodesBeyondFiveListen() {
-        assertThat(next("a b c d e", "a b c d e f g", "a b c d e f g")).isEqualTo("a b c d e f* g*");
-    }
-
-    @Test
     void aVoterThatIsDownStaysAVoter() {
         assertThat(next("a b c", "a b c", "a b")).isEqualTo("stays");
     }
@@ -91,6 +86,30 @@ class MetaMembershipTest {
         assertThat(without).isEqualTo(peers("a b"));
         assertThat(wanted).extracting(Peer::id).containsExactly(Samples.peer("a"), Samples.peer("b"), reborn);
         assertThat(wanted).extracting(Peer::kind).containsOnly(Peer.Kind.VOTER);
+    }
+
+    @Test
+    void sevenNodesAllVote() {
+        assertThat(next("a b c d e f* g*", "a b c d e f g", "a b c d e f g")).isEqualTo("a b c d e f g*");
+        assertThat(next("a b c d e f g*", "a b c d e f g", "a b c d e f g")).isEqualTo("a b c d e f g");
+        assertThat(next("a b c d e f g", "a b c d e f g h i", "a b c d e f g h i"))
+                .isEqualTo("a b c d e f g h* i*");
+    }
+
+    @Test
+    void aRunningListenerReplacesAVoterThatStaysAway() {
+        Set<PeerId> absent = Set.of(Samples.peer("b"));
+
+        assertThat(MetaMembership.withoutAbsent(peers("a b c d*"), absent, Set.of("a", "c", "d")))
+                .contains(peers("a c d*"));
+        assertThat(next("a c d*", "a b c d", "a c d")).isEqualTo("a c d");
+        assertThat(next("a c d", "a b c d", "a b c d")).isEqualTo("a b* c d");
+        assertThat(MetaMembership.withoutAbsent(peers("a b c d*"), absent, Set.of("a", "c")))
+                .isEmpty();
+        assertThat(MetaMembership.withoutAbsent(peers("a b c d*"), Set.of(), Set.of("a", "c", "d")))
+                .isEmpty();
+        assertThat(MetaMembership.withoutAbsent(peers("a b c"), absent, Set.of("a", "c")))
+                .isEmpty();
     }
 
     private static String next(String current, String nodes, String live) {

@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.meta.Samples;
 import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.command.MetaReply;
+import io.tidemark.meta.image.MetaImage.NodeEntry;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Move;
 import io.tidemark.meta.image.Replicas;
 import io.tidemark.meta.image.Replicas.Phase;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.leader.Takeover;
+import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.config.StreamConfig;
@@ -117,6 +119,24 @@ class MovesTest {
         Replicas back = meta.image().stream(2).orElseThrow().replicas();
         assertThat(back.peers()).containsExactly(peer("n1"));
         assertThat(back.hasLostMajority()).isFalse();
+    }
+
+    @Test
+    void aJoiningPeerThatReturnsWithANewStoreStillDoesNotCountTowardsTheMajority() {
+        List.of("n1", "n2", "n3", "n4").forEach(name -> meta.apply(new MetaCommand.PutNode(atLevel7(peer(name)))));
+        meta.apply(new MetaCommand.RaiseFeatureLevel(7));
+        PeerId reborn = PeerId.parse("n4~0000000b");
+
+        meta.apply(new MetaCommand.PutNode(atLevel7(reborn)));
+
+        assertThat(replicas().recovery()).isEqualTo(Map.of(peer("n3"), Phase.RETIRING, reborn, Phase.JOINING));
+        assertThat(replicas().voters()).containsExactlyInAnyOrderElementsOf(ORIGIN);
+    }
+
+    private static NodeEntry atLevel7(PeerId id) {
+        NodeEntry node = Samples.node(id, Peer.Kind.VOTER);
+        return new NodeEntry(
+                node.name(), node.raft(), node.routeAddress(), node.clientAddress(), 7, node.limits(), node.tags());
     }
 
     private void advance(String... nodes) {

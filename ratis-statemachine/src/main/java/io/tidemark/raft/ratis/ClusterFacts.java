@@ -3,6 +3,7 @@ package io.tidemark.raft.ratis;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.ReplicaExtent;
 import io.tidemark.raft.ReplicatedStateMachine;
+import io.tidemark.raft.recovery.Fence;
 import io.tidemark.storage.Reads;
 import java.util.Map;
 
@@ -29,6 +30,16 @@ public interface ClusterFacts {
 
     /** The cluster's feature level as known to this node; 0 if unknown. */
     default int featureLevel() {
+        return 0;
+    }
+
+    /** The nodes with which this node must not communicate. */
+    default Fence.State fence() {
+        return Fence.State.NONE;
+    }
+
+    /** The generation that this node announces; see {@link Fence}. */
+    default long generation() {
         return 0;
     }
 

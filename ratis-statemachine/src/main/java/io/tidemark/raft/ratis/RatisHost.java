@@ -33,6 +33,7 @@ import io.tidemark.raft.ratis.snapshot.SnapshotSender;
 import io.tidemark.raft.ratis.time.ClusterClock;
 import io.tidemark.raft.ratis.time.ElectionTimeout;
 import io.tidemark.raft.ratis.transport.TransportConfig;
+import io.tidemark.raft.recovery.RecoveryHost;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Store;
@@ -187,7 +188,7 @@ public final class RatisHost implements GroupHost {
                 reachable::contains,
                 slow,
                 votes,
-                staleDetector,
+                new FencedHandshakes(staleDetector, config.cluster()),
                 timing);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
@@ -267,6 +268,11 @@ public final class RatisHost implements GroupHost {
     /** The audit, which compares and scrubs this node's replicas. */
     public Audit audit() {
         return audit;
+    }
+
+    /** Inspects and reconfigures the replicas of groups that have lost their majority. */
+    public RecoveryHost forcedRecovery() {
+        return new ForcedRecovery(groups, held, store, files, divisions, recovery, staleDetector, tasks);
     }
 
     GroupTasks tasks() {

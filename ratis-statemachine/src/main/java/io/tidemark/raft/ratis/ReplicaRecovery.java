@@ -117,7 +117,8 @@ final class ReplicaRecovery {
         });
     }
 
-    private void openAgain(RatisGroup<?, ?, ?> group) throws IOException {
+    /** Closes and reopens the division. Must run as a task of the group. */
+    void openAgain(RatisGroup<?, ?, ?> group) throws IOException {
         LOG.info("reopening the replica's division group={} name={}", group.id(), group.name());
         divisions.close(group);
         store.flush();

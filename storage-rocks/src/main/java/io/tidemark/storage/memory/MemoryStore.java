@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An in-memory store for tests and simulations. The instance remains usable after {@link #close()}, which keeps all
+ * An in-memory store, mainly for tests and simulations. The instance remains usable after {@link #close()}, which keeps all
  * data, and after {@link #crash()}, which keeps only flushed data.
  */
 public final class MemoryStore implements Store {

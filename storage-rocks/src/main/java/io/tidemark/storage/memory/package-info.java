@@ -1,5 +1,5 @@
 /**
- * The in-memory store for tests and simulations: {@link io.tidemark.storage.memory.MemoryStore}. It can simulate a
+ * The in-memory store, mainly for tests and simulations: {@link io.tidemark.storage.memory.MemoryStore}. It can simulate a
  * power loss by discarding unflushed writes.
  */
 @NullMarked

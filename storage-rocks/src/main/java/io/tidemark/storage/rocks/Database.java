@@ -87,9 +87,21 @@ final class Database {
     private volatile boolean failing;
     private volatile boolean damaged;
 
+    /** Whether the database may change its directory. */
+    enum Access {
+        READ_WRITE,
+        READ_ONLY
+    }
+
     Database(Path directory, List<Table> tables, RocksOptions options) {
+        this(directory, tables, options, Access.READ_WRITE);
+    }
+
+    Database(Path directory, List<Table> tables, RocksOptions options, Access access) {
         NativeLibrary.load(options);
-        StartCheck.run(directory);
+        if (access == Access.READ_WRITE) {
+            StartCheck.run(directory);
+        }
         List<Table> all = allTables(directory, tables);
         try {
             LRUCache cache = own(new LRUCache(options.blockCacheBytes()));
@@ -111,7 +123,12 @@ final class Database {
             }
             WriteBufferManager buffers = own(new WriteBufferManager(options.writeBufferBytes(), cache, false));
             DBOptions database = own(databaseOptions(options).setWriteBufferManager(buffers));
-            rocks = own(RocksDB.open(database, directory.toString(), descriptors, handles));
+            rocks = own(
+                    access == Access.READ_WRITE
+                            ? RocksDB.open(database, directory.toString(), descriptors, handles)
+                            // A missing or damaged file must fail only the reads that need it.
+                            : RocksDB.openReadOnly(
+                                    database.setParanoidChecks(false), directory.toString(), descriptors, handles));
             handles.forEach(this::own);
             for (int i = 0; i < all.size(); i++) {
                 families.put(all.get(i), handles.get(i + 1));

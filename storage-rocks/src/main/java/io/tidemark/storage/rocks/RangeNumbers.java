@@ -61,18 +61,21 @@ final class RangeNumbers {
         } finally {
             database.leave();
         }
-        if (stored == null) {
-            noteNothingLeaked();
-        }
     }
 
-    /**
-     * Rejects tables whose rows are too new, then records this build's versions, so that no row is durable before its
-     * version.
-     */
-    void enterTables() {
+    /** Rejects tables whose rows are too new, and returns the stored versions. */
+    Map<String, Integer> checkTables() {
         Map<String, Integer> stored = read(VERSION_PREFIX);
         database.tables().forEach(table -> table.checkReadable(stored.getOrDefault(table.name(), 1), "the store"));
+        return stored;
+    }
+
+    /** Checks the tables, then records this build's versions, so that no row is durable before its version. */
+    void enterTables() {
+        Map<String, Integer> stored = checkTables();
+        if (next == OWN_RANGE + 1) {
+            noteNothingLeaked();
+        }
         for (Table table : database.tables()) {
             if (stored.getOrDefault(table.name(), 0) < table.version()) {
                 put(VERSION_PREFIX.concat(Bytes.utf8(table.name())), table.version());

@@ -350,7 +350,7 @@ public final class RocksStore implements Store {
     /** Applies the changes without holding the lock: that may take long, and other threads must be able to flush. */
     private void makeChanges(StagedChanges amendment) {
         LiveRange target = target(amendment);
-        amendment.applyTo(target);
+        amendment.applyTo(target, target::stageChanges);
         structure.lock();
         try {
             numbers.endAmending(amendment.owner());

@@ -5,8 +5,10 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.Cursor;
+import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Table;
 import io.tidemark.storage.WriteBatch;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +90,8 @@ final class StagedChanges {
     }
 
     /** Applies the changes in several batches. */
-    void applyTo(LiveRange target) {
-        Copier copier = new Copier(target);
+    void applyTo(GroupStore target, Consumer<WriteBatch> writer) {
+        Copier copier = new Copier(target, writer);
         try (Cursor noted = changes.scan(Database.RANGES, Bytes.EMPTY, null)) {
             while (noted.next()) {
                 BytesReader deletion = new BytesReader(noted.value());
@@ -116,11 +118,13 @@ final class StagedChanges {
     }
 
     private static final class Copier {
-        private final LiveRange target;
+        private final GroupStore target;
+        private final Consumer<WriteBatch> writer;
         private WriteBatch batch;
         private long bytes;
 
-        Copier(LiveRange target) {
+        Copier(GroupStore target, Consumer<WriteBatch> writer) {
+            this.writer = writer;
             this.target = target;
             batch = target.batch();
         }
@@ -138,7 +142,7 @@ final class StagedChanges {
 
         void write() {
             if (bytes > 0) {
-                target.stageChanges(batch);
+                writer.accept(batch);
                 batch = target.batch();
                 bytes = 0;
             }

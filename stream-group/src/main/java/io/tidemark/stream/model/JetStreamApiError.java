@@ -89,6 +89,7 @@ public enum JetStreamApiError {
     MAX_BYTES_REQUIRED(400, 10113, "account requires a stream config to have max bytes set"),
     CONSUMER_MAX_EXPIRES_TOO_SMALL(400, 10115, "consumer max request expires needs to be >= 1ms"),
     CONSUMER_MAX_DELIVER_BACKOFF(400, 10116, "max deliver is required to be > length of backoff values"),
+    STREAM_OFFLINE(500, 10118, "stream is offline"),
     NO_LIMITS(400, 10120, "no JetStream default or applicable tiered limit present"),
     CONSUMER_MAX_ACK_PENDING_EXCEEDED(400, 10121, "consumer max ack pending exceeds system limit of {detail}"),
     MAX_STREAM_BYTES_EXCEEDED(400, 10122, "stream max bytes exceeds account limit max stream bytes"),
@@ -227,7 +228,14 @@ public enum JetStreamApiError {
 
     /** The description, with the placeholder replaced by {@code detail}. */
     public String describe(String detail) {
-        return text.replace(DETAIL, detail);
+        return text.contains(DETAIL) || !takesSuffix() || detail.isEmpty()
+                ? text.replace(DETAIL, detail)
+                : text + ": " + detail;
+    }
+
+    /** Whether a detail is appended to nats-server's fixed text. */
+    private boolean takesSuffix() {
+        return this == SYSTEM_UNAVAILABLE || this == PEER_REMAP;
     }
 
     /** The error with this detail. */

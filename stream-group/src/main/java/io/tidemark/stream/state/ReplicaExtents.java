@@ -6,7 +6,6 @@ import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.Cursor;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.state.table.BlockInfo;
-import io.tidemark.stream.state.table.GroupRows;
 import io.tidemark.stream.state.table.StreamTables;
 import io.tidemark.stream.state.table.Totals;
 import java.util.Map;
@@ -20,14 +19,8 @@ public final class ReplicaExtents {
 
     public static Map<Integer, ReplicaExtent> of(Reads content) {
         Map<Integer, ReplicaExtent> holdings = new TreeMap<>();
-        for (Bytes from = StreamTables.prefix(GroupRows.STREAM + 1); from != null; ) {
-            int stream;
-            try (Cursor rows = content.scan(StreamTables.STATE, from, null)) {
-                if (!rows.next()) {
-                    break;
-                }
-                stream = new BytesReader(rows.key()).i32();
-            }
+        for (StoredStream stored : StoredStream.all(content)) {
+            int stream = stored.number();
             Totals totals = Totals.read(content, stream);
             boolean hasStopped =
                     content.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.STOP_ROW)) != null;
@@ -35,7 +28,6 @@ public final class ReplicaExtents {
                     stream,
                     new ReplicaExtent(
                             totals.lastSequence, totals.messages, oldestTimeNanos(content, stream), hasStopped));
-            from = StreamTables.prefix(stream).prefixEnd();
         }
         return holdings;
     }

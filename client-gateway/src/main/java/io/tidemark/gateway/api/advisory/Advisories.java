@@ -55,6 +55,14 @@ public final class Advisories implements io.tidemark.stream.leader.context.Advis
                 event -> AdvisoryJson.serverRemoved(event, node, server.clusterName()));
     }
 
+    public void metaRescued(String systemAccount, int previousQuorum, int quorum) {
+        publish(
+                systemAccount,
+                ADVISORY + "SERVER.META_RESCUE",
+                event -> AdvisoryJson.metaRescue(
+                        event, server.name(), server.id(), server.clusterName(), previousQuorum, quorum));
+    }
+
     void outOfStorage(String systemAccount) {
         publish(
                 systemAccount,

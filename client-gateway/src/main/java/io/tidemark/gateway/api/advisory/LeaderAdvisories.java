@@ -6,13 +6,17 @@ import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.json.api.AdvisoryJson;
 import io.tidemark.gateway.json.api.AdvisoryJson.Event;
 import io.tidemark.gateway.json.api.AdvisoryJson.ReplicatedAsset;
+import io.tidemark.meta.image.GroupRecovery;
+import io.tidemark.meta.image.GroupRecovery.RecoveredStream;
+import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.raft.GroupStatus;
 import io.tidemark.storage.Bytes;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes the leader-elected and quorum-lost advisories of streams and consumers, both in their own account and in
+ * Publishes the leader-elected, quorum-lost and recovery advisories of streams and consumers, both in their own account and in
  * the system account. The system account's copy also names the owning account. Thread-safe.
  */
 public final class LeaderAdvisories {
@@ -38,13 +42,25 @@ public final class LeaderAdvisories {
                 account,
                 stream,
                 consumer,
-                group,
+                group.members(),
                 (event, carried) -> AdvisoryJson.leaderElected(event, carried, server.name()));
     }
 
     /** No majority of the replicas is reachable. {@code consumer} is empty for the stream itself. */
     public void quorumLost(String account, String stream, String consumer, GroupStatus group) {
-        publish("QUORUM_LOST", account, stream, consumer, group, AdvisoryJson::quorumLost);
+        publish("QUORUM_LOST", account, stream, consumer, group.members(), AdvisoryJson::quorumLost);
+    }
+
+    /** This node leads a stream that had lost its majority. */
+    public void recovered(StreamAssignment stream, RecoveredStream state, GroupRecovery recovery) {
+        String source = recovery.isEmpty() ? "" : recovery.source().node();
+        publish(
+                "RECOVERED",
+                stream.account(),
+                stream.config().name(),
+                "",
+                List.of(),
+                (event, asset) -> AdvisoryJson.streamRecovered(event, asset, source, state));
     }
 
     /** This node has become the meta leader. */
@@ -63,7 +79,7 @@ public final class LeaderAdvisories {
             String account,
             String stream,
             String consumer,
-            GroupStatus group,
+            List<GroupStatus.Member> members,
             BiFunction<Event, ReplicatedAsset, Bytes> json) {
         String to = ADVISORY
                 + (consumer.isEmpty()
@@ -76,13 +92,11 @@ public final class LeaderAdvisories {
         }
         Event event = event();
         if (isOwnTaken) {
-            replies.publish(account, to, json.apply(event, new ReplicatedAsset("", stream, consumer, group.members())));
+            replies.publish(account, to, json.apply(event, new ReplicatedAsset("", stream, consumer, members)));
         }
         if (isSystemTaken) {
             replies.publish(
-                    systemAccount,
-                    to,
-                    json.apply(event, new ReplicatedAsset(account, stream, consumer, group.members())));
+                    systemAccount, to, json.apply(event, new ReplicatedAsset(account, stream, consumer, members)));
         }
     }
 

@@ -152,7 +152,7 @@ public final class SnapshotJob {
                 List<StoredMessage> page = read.messages();
                 for (StoredMessage message : page) {
                     if (message.sequence() <= state.lastSequence()) {
-                        writer.message(archived(message));
+                        writer.message(ArchivedMessage.of(message));
                     }
                 }
                 next = page.isEmpty()
@@ -163,15 +163,6 @@ public final class SnapshotJob {
                 }
             }
         }
-    }
-
-    private static ArchivedMessage archived(StoredMessage message) {
-        return new ArchivedMessage(
-                message.sequence(),
-                message.timeNanos(),
-                Bytes.utf8(message.subject()),
-                message.headers(),
-                message.payload());
     }
 
     private List<ConsumerStatus> consumers() throws IOException {

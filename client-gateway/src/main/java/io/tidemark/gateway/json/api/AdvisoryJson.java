@@ -1,6 +1,7 @@
 package io.tidemark.gateway.json.api;
 
 import io.tidemark.gateway.json.Json;
+import io.tidemark.meta.image.GroupRecovery.RecoveredStream;
 import io.tidemark.raft.GroupStatus.Member;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ShortHash;
@@ -254,6 +255,36 @@ public final class AdvisoryJson {
             ClusterInfoJson.writePeers(json, members);
             json.text("cluster", cluster);
         });
+    }
+
+    /**
+     * A stream that had lost its majority has a leader again. nats-server has no such advisory.
+     *
+     * @param source the node whose replica the stream continues from; empty if it continues without messages
+     */
+    public static Bytes streamRecovered(Event event, ReplicatedAsset stream, String source, RecoveredStream state) {
+        return write(
+                "io.tidemark.advisory.v1.stream_recovered",
+                event,
+                json -> json.textIfAny("account", stream.account())
+                        .text("stream", stream.stream())
+                        .textIfAny("source", source)
+                        .number("last_seq", state.lastSequence())
+                        .timeIfAny("last_ts", state.lastTimeNanos())
+                        .flag("messages_may_be_missing", state.mayLackMessages()));
+    }
+
+    /** The meta group was recovered at a {@code META.RESCUE} request. */
+    public static Bytes metaRescue(
+            Event event, String server, String id, String cluster, int previousQuorum, int quorum) {
+        return write(
+                ADVISORY + "meta_rescue",
+                event,
+                json -> json.text("server", server)
+                        .text("server_id", id)
+                        .number("prev_quorum", previousQuorum)
+                        .number("new_quorum", quorum)
+                        .text("cluster", cluster));
     }
 
     /** A node's disk has no room for messages. */

@@ -14,10 +14,12 @@ import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.ConsumerConfigRequest;
+import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfigRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The JSON of snapshot and restore requests, and of the entries inside a backup. */
 public final class BackupJson {
@@ -117,13 +119,24 @@ public final class BackupJson {
      * restore.
      */
     public static Bytes consumer(ConsumerStatus status, long lastSequence) {
-        long floor = floorWithin(lastSequence, status.config(), status.floorStreamSequence());
+        return consumer(status.config(), status.floorStreamSequence(), status.floorConsumerSequence(), lastSequence);
+    }
+
+    /** The same for a consumer with this ack floor. */
+    public static Bytes consumer(ConsumerConfig config, long floorStream, long floorConsumer, long lastSequence) {
+        Consumer<Json> floor = pair -> pair.number("consumer_seq", floorConsumer)
+                .number("stream_seq", floorWithin(lastSequence, config, floorStream));
         return Json.object(json -> {
-            ConsumerConfigJson.writeListed(json, status.config());
-            json.object("state", state -> {
-                writeFloor(state, "delivered", status, floor);
-                writeFloor(state, "ack_floor", status, floor);
-            });
+            ConsumerConfigJson.writeListed(json, config);
+            json.object("state", state -> state.object("delivered", floor).object("ack_floor", floor));
+        });
+    }
+
+    /** Writes the file that the {@code nats} CLI keeps beside an archive, and sends as the restore request. */
+    public static Bytes description(StreamConfig config, StreamState state, int consumers) {
+        return Json.pretty(json -> {
+            StreamConfigJson.write(json, config);
+            StreamInfoJson.writeState(json, state, Map.of(), List.of(), consumers);
         });
     }
 
@@ -133,13 +146,6 @@ public final class BackupJson {
      */
     public static long floorWithin(long lastSequence, ConsumerConfig config, long floor) {
         return Math.min(floor, Math.max(lastSequence, config.start().sequence() - 1));
-    }
-
-    private static void writeFloor(Json json, String name, ConsumerStatus status, long floor) {
-        json.object(
-                name,
-                pair -> pair.number("consumer_seq", status.floorConsumerSequence())
-                        .number("stream_seq", floor));
     }
 
     /** Sealing sets the discard policy to "new", which a request may not combine with counters or schedules. */

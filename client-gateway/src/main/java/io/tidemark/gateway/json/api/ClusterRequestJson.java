@@ -27,7 +27,15 @@ public final class ClusterRequestJson {
             .input("domain", (draft, value, place) -> draft.domain = GoValue.text(value, place))
             .input("tags", (draft, value, place) -> draft.tags = GoValue.texts(value, place));
 
+    private static final FieldTable<Draft, Void> RESCUE = FieldTable.<Draft, Void>strict("JSApiMetaRescueRequest")
+            .input("quorum_needed", (draft, value, place) -> draft.quorum = GoValue.integer(value, place));
+
     private ClusterRequestJson() {}
+
+    /** Reads the quorum that a rescue asks for; 0 if it names none. */
+    public static Checked<Integer> readRescue(JsonBody body) {
+        return RESCUE.read(body, new Draft(), draft -> new Checked.Accepted<>(draft.quorum));
+    }
 
     /**
      * A request to move a stream. Omitted fields are empty.
@@ -65,6 +73,7 @@ public final class ClusterRequestJson {
         private String cluster = "";
         private String domain = "";
         private List<String> tags = List.of();
+        private int quorum;
 
         private Checked<ClusterRequest> request() {
             return new Checked.Accepted<>(new ClusterRequest(peer, peerId, cluster, new Successor(preferred, tags)));

@@ -14,7 +14,7 @@ import java.util.List;
 /** Encodes and decodes a log entry as the protobuf message {@link Entry}, avoiding an extra copy of its commands. */
 public final class EntryCodec {
     /** A log entry's header and its commands' bytes. */
-    record Decoded(EntryHeader header, List<Bytes> commands) {}
+    public record Decoded(EntryHeader header, List<Bytes> commands) {}
 
     private static final int HEADER_TAG = tag(Entry.HEADER_FIELD_NUMBER);
     private static final int COMMAND_TAG = tag(Entry.COMMANDS_FIELD_NUMBER);
@@ -48,7 +48,7 @@ public final class EntryCodec {
     }
 
     /** The decoded commands share the source array. */
-    static Decoded decode(byte[] source) throws IOException {
+    public static Decoded decode(byte[] source) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(source);
         EntryHeader header = EntryHeader.getDefaultInstance();
         List<Bytes> commands = new ArrayList<>();

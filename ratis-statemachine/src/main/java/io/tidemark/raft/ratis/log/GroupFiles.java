@@ -55,12 +55,17 @@ public final class GroupFiles {
     private final Path port;
     private final Set<GroupId> distrusted = ConcurrentHashMap.newKeySet();
 
-    public GroupFiles(Path directory) {
-        groups = directory.resolve("groups");
+    private GroupFiles(Path groups, Path directory) {
+        this.groups = groups;
         notes = directory.resolve("notes");
         votes = directory.resolve("votes");
         scan = directory.resolve("scan");
         port = directory.resolve("port");
+    }
+
+    /** Creates the missing directories. */
+    public GroupFiles(Path directory) {
+        this(directory.resolve("groups"), directory);
         try {
             for (Path part : List.of(groups, notes, votes, scan)) {
                 Files.createDirectories(part);
@@ -73,6 +78,11 @@ public final class GroupFiles {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The files of a stopped node. Unlike the constructor, this method creates nothing. */
+    public static GroupFiles readOnly(Path directory) {
+        return new GroupFiles(directory.resolve("groups"), directory);
     }
 
     public Path groups() {
@@ -285,6 +295,9 @@ public final class GroupFiles {
 
     static Set<GroupId> ids(Path directory) {
         Set<GroupId> ids = new HashSet<>();
+        if (Files.notExists(directory)) {
+            return ids;
+        }
         try (Stream<Path> children = Files.list(directory)) {
             children.map(child -> child.getFileName().toString())
                     .filter(GroupFiles::isGroup)

@@ -27,7 +27,7 @@ public final class LogEndMarker {
     /** @param held the last index in the log or the store */
     public LogEndMarker(Path file, long held) throws IOException {
         this.file = file;
-        noted = Files.exists(file) ? decode(DurableFiles.read(file)) : -1;
+        noted = read(file);
         prepare();
         isLost = held < noted;
         if (isLost) {
@@ -39,6 +39,11 @@ public final class LogEndMarker {
                     noted,
                     file);
         }
+    }
+
+    /** The index that the file records; -1 if it is missing or corrupt. */
+    public static long read(Path file) throws IOException {
+        return Files.exists(file) ? decode(DurableFiles.read(file)) : -1;
     }
 
     /** Whether the member lacked committed entries when it was opened and hasn't been seen to catch up since. */

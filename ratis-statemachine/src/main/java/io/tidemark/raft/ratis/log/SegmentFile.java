@@ -2,13 +2,19 @@ package io.tidemark.raft.ratis.log;
 
 import com.google.protobuf.CodedInputStream;
 import io.tidemark.raft.ratis.proto.EntryHeader;
+import io.tidemark.storage.DurableFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -107,6 +113,73 @@ public record SegmentFile(Path path, long start, long end) {
             offset += entry.size();
         }
         return isZero(file, offset) && (isOpen() || index == end + 1);
+    }
+
+    /**
+     * A segment's entries up to the first corrupt byte.
+     *
+     * @param bytes the length of the header and these entries
+     */
+    public record Entries(List<LogEntryProto> list, int bytes) {}
+
+    public Entries entries() throws IOException {
+        byte[] file = content();
+        List<LogEntryProto> entries = new ArrayList<>();
+        int offset = HEADER.length;
+        for (Found entry; (entry = entryAt(file, offset)) != null && entry.index() == start + entries.size(); ) {
+            entries.add(LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(file, offset, entry.size())));
+            offset += entry.size();
+        }
+        return new Entries(entries, offset);
+    }
+
+    /** Whether the file has a valid entry with a higher index, even after corrupt bytes. */
+    public boolean hasEntryAfter(long index) throws IOException {
+        List<Found> later = new ArrayList<>();
+        search(index + 1, later);
+        return !later.isEmpty();
+    }
+
+    /** Durably turns the open segment into a closed one, or deletes it if it is empty. */
+    public void close() throws IOException {
+        Entries entries = entries();
+        if (entries.list().isEmpty()) {
+            Files.delete(path);
+        } else {
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                channel.truncate(entries.bytes());
+                channel.force(true);
+            }
+            Files.move(
+                    path,
+                    path.resolveSibling(closedName(start, start + entries.list().size() - 1)),
+                    StandardCopyOption.ATOMIC_MOVE);
+        }
+        DurableFiles.sync(path.resolveSibling(""));
+    }
+
+    /** Atomically and durably creates an open segment with these entries. */
+    public static void create(Path directory, List<LogEntryProto> entries) throws IOException {
+        Path draft = directory.resolve("rewritten.tmp");
+        try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
+            out.write(HEADER);
+            for (LogEntryProto entry : entries) {
+                ByteArrayOutputStream delimited = new ByteArrayOutputStream();
+                entry.writeDelimitedTo(delimited);
+                if (delimited.size() > RatisSettings.ENTRY_BYTES_MAX) {
+                    throw new IOException("an entry of " + delimited.size() + " bytes is too large for the log");
+                }
+                CRC32C checksum = new CRC32C();
+                checksum.update(delimited.toByteArray());
+                delimited.write(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt((int) checksum.getValue())
+                        .array());
+                delimited.writeTo(out);
+            }
+            out.getFD().sync();
+        }
+        Files.move(draft, directory.resolve(openName(entries.get(0).getIndex())), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(directory);
     }
 
     /** Adds all valid entries from the given index on, wherever they are in the file. */

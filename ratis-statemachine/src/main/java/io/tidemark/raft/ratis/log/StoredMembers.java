@@ -57,6 +57,12 @@ public final class StoredMembers {
         return true;
     }
 
+    /** The last applied configuration entry; null if neither the content nor Ratis' file has it. */
+    public static @Nullable LogEntryProto find(Reads content, Path log) throws IOException {
+        Bytes row = content.get(RaftTables.GROUP_STATE, KEY);
+        return row == null ? read(log.resolve(FILE)) : LogEntryProto.parseFrom(row.toArray());
+    }
+
     /** Whether the log has a configuration entry between the two indexes, inclusive. */
     public static boolean isLogged(Path log, long first, long last) throws IOException {
         List<SegmentFile.Found> entries = new ArrayList<>();

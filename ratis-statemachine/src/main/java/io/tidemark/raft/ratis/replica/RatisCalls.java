@@ -290,7 +290,7 @@ public final class RatisCalls {
                 .toList();
     }
 
-    private static RaftPeer raftPeer(Peer peer) {
+    public static RaftPeer raftPeer(Peer peer) {
         return RaftPeer.newBuilder()
                 .setId(peer.id().toString())
                 .setAddress(peer.address())

@@ -31,6 +31,10 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
         return handshakeDone;
     }
 
+    boolean isFenced() {
+        return handshake.isFenced();
+    }
+
     /** Called on the connection's event loop once the handshake has authenticated the other node. */
     void handshakeDone() {}
 
@@ -76,6 +80,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
             throw new IOException("a frame of an unknown kind");
         }
         if (handshakeDone) {
+            handshake.checkNotFenced();
             frame(kind, number, whole);
         } else if (handshake.take(kind, whole)) {
             handshakeDone = true;

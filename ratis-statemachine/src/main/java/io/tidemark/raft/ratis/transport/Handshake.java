@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.raft.ClusterSecret;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.ratis.proto.Introduction;
+import io.tidemark.raft.recovery.Fence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -30,6 +31,11 @@ abstract class Handshake {
     final Consumer<ByteBuf> out;
 
     final HandshakeListener handshakeListener;
+
+    private Introduction met = Introduction.getDefaultInstance();
+
+    /** The last fence that the other node was found to be outside of. */
+    private Fence.State passed = Fence.State.NONE;
 
     private Handshake(HandshakeListener handshakeListener, Consumer<ByteBuf> out) {
         this.handshakeListener = handshakeListener;
@@ -58,7 +64,28 @@ abstract class Handshake {
             throw new IOException(
                     "the other node belongs to cluster " + printable(theirs.getClusterId()) + ", this one to " + own);
         }
+        met = theirs;
+        checkNotFenced();
         handshakeListener.heard(theirs);
+    }
+
+    /** Whether the other node has been declared lost. Cheap enough to be called for each frame. */
+    final boolean isFenced() {
+        Fence.State fence = handshakeListener.fence();
+        if (fence.equals(passed)) {
+            return false;
+        }
+        if (fence.excludes(peer -> HandshakeListener.digest(peer.toString()) == met.getSender(), met.getGeneration())) {
+            return true;
+        }
+        passed = fence;
+        return false;
+    }
+
+    final void checkNotFenced() throws IOException {
+        if (isFenced()) {
+            throw new IOException("the other node was declared lost");
+        }
     }
 
     private static String printable(String text) {

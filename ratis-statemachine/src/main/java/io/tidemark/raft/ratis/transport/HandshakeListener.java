@@ -1,6 +1,7 @@
 package io.tidemark.raft.ratis.transport;
 
 import io.tidemark.raft.ratis.proto.Introduction;
+import io.tidemark.raft.recovery.Fence;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -19,6 +20,11 @@ public interface HandshakeListener {
 
     /** Another node of this cluster has introduced itself. */
     default void heard(Introduction theirs) {}
+
+    /** The nodes that are refused, even on an open connection. Returns the same instance until they change. */
+    default Fence.State fence() {
+        return Fence.State.NONE;
+    }
 
     /** The hash that represents a peer id in an introduction. */
     static long digest(String peer) {

@@ -404,7 +404,12 @@ final class RequestHandler extends FrameReader {
         write(number, Frames.encode(FrameKind.REFUSAL, reason));
     }
 
+    /** A fenced leader gets no answer, so that it can't commit an entry that a recovery hasn't seen. */
     private void write(long number, ByteBuf frame) {
-        frameWriter.write(Frames.number(frame, number));
+        if (isFenced()) {
+            frame.release();
+        } else {
+            frameWriter.write(Frames.number(frame, number));
+        }
     }
 }

@@ -102,6 +102,27 @@ public record StreamConfig(
         return with(replicas, limits, permissions, metadata, features, origins, changed);
     }
 
+    public StreamConfig withStorage(Storage changed) {
+        return new StreamConfig(
+                name,
+                description,
+                subjects,
+                retention,
+                changed,
+                replicas,
+                noAck,
+                limits,
+                duplicateWindowNanos,
+                firstSequence,
+                compression,
+                permissions,
+                consumerLimits,
+                metadata,
+                features,
+                origins,
+                placement);
+    }
+
     public StreamConfig withReplicas(int changed) {
         return with(changed, limits, permissions, metadata, features, origins, placement);
     }

@@ -1,0 +1,14 @@
+package io.tidemark.node.recovery;
+
+/** A command has failed. The message is shown to the user. */
+public final class CommandException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    CommandException(String message) {
+        super(message);
+    }
+
+    CommandException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}
