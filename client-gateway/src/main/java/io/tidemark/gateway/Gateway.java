@@ -2,6 +2,7 @@ package io.tidemark.gateway;
 
 import io.tidemark.gateway.GatewayConfig.ListenerSpec;
 import io.tidemark.gateway.access.Account;
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.resolver.JwtRequests;
 import io.tidemark.gateway.access.resolver.JwtUpdates;
 import io.tidemark.gateway.api.ApiRouter;
@@ -26,8 +27,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
@@ -38,7 +41,9 @@ import java.util.function.BooleanSupplier;
 public final class Gateway implements AutoCloseable {
     private final GatewayConfig config;
     private final StreamSubjects streams = new StreamSubjects();
+    private final Map<ConnectionType, Integer> boundPorts = new ConcurrentHashMap<>();
     private final SubjectRouter router;
+
     private final SubjectOutbox outbox;
     private final Sessions sessions;
     private final ConnectionAcceptor listener;
@@ -87,11 +92,18 @@ public final class Gateway implements AutoCloseable {
         for (ListenerSpec listenerSpec : config.listeners()) {
             BoundListener open = open(listenerSpec);
             ports.add(open.port());
+            boundPorts.put(listenerSpec.listener().type(), open.port());
+
             if (ports.size() == 1) {
                 sessions.changeInfo(info -> info.at(open.listening()));
             }
         }
         return ports;
+    }
+
+    /** The port of the listener for this type of connection; 0 if none is open. */
+    public int port(ConnectionType type) {
+        return boundPorts.getOrDefault(type, 0);
     }
 
     private BoundListener open(ListenerSpec listenerSpec) {

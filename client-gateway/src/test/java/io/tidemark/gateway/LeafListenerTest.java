@@ -9,6 +9,7 @@ import io.tidemark.gateway.access.AuthConfig.Login;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.session.info.LeafInfo;
 import io.tidemark.gateway.session.info.SessionListener;
@@ -30,12 +31,17 @@ class LeafListenerTest {
     private int leafPort;
 
     static Gateway open(AuthConfig auth) {
+        return open(auth, LeafSettings.DEFAULT);
+    }
+
+    private static Gateway open(AuthConfig auth, LeafSettings settings) {
+
         GatewayConfig clients = GatewayMain.config(-1, auth);
         Gateway opened = new Gateway(
                 new GatewayConfig(
                         List.of(
                                 clients.listeners().get(0),
-                                new ListenerSpec(new ListenerConfig("127.0.0.1", -1, null, false, null, true), "")),
+                                new ListenerSpec(new ListenerConfig("127.0.0.1", -1, null, false, null, settings), "")),
                         clients.eventLoops(),
                         clients.identity(),
                         "",
@@ -110,6 +116,37 @@ class LeafListenerTest {
 
         client.send("UNSUB 1\r\n");
         assertThat(next(leaf, "LS")).isEqualTo("LS- news\r\n");
+    }
+
+    @Test
+    void aLeafBelowTheMinimumVersionIsRefused() throws IOException {
+        gateway.close();
+        gateway = open(AuthConfig.OPEN, new LeafSettings("2.10.0", false));
+        listen();
+
+        leaf("new", ",\"version\":\"2.10.0-RC.1\"");
+        RawClient old = stranger();
+        old.send("CONNECT {\"name\":\"old\",\"version\":\"2.9.25\",\"protocol\":2}\r\n");
+
+        assertThat(next(old, "-ERR")).contains("minimum version required is \"2.10.0\"");
+    }
+
+    @Test
+    void anIsolatedLeafLearnsOnlyTheHubsOwnInterest() throws IOException {
+        gateway.close();
+        gateway = open(AuthConfig.OPEN, new LeafSettings("", true));
+        listen();
+        RawClient other = leaf("other", "");
+        other.send("LS+ theirs\r\n");
+        next(other, "LS+ $LDS.");
+        other.barrier();
+        RawClient leaf = leaf("edge", "");
+        next(leaf, "LS+ $LDS.");
+        leaf.barrier();
+
+        client().send("SUB ours 1\r\n");
+
+        assertThat(next(leaf, "LS+ ")).isEqualTo("LS+ ours\r\n");
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class HttpServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-    private static final int MAX_LINE_BYTES = 8 << 10;
+    private static final int MAX_LINE_BYTES = 64 << 10;
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_BODY_BYTES = 16 << 10;
     private static final long READ_SECONDS = 10;

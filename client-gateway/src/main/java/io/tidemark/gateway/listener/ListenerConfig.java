@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null if TLS is off
  * @param allowPlain whether clients may connect without TLS although it is configured
  * @param webSocket null if this isn't a WebSocket listener
- * @param isForLeafs whether the listener accepts leaf nodes instead of clients
+ * @param leafs null unless the listener accepts leaf nodes instead of clients
  */
 public record ListenerConfig(
         String host,
@@ -32,13 +32,13 @@ public record ListenerConfig(
         @Nullable Tls tls,
         boolean allowPlain,
         @Nullable WebSocketSettings webSocket,
-        boolean isForLeafs) {
+        @Nullable LeafSettings leafs) {
     private static final AttributeKey<Credentials> SHOWN = AttributeKey.valueOf(ListenerConfig.class, "shown");
 
     /** A listener for clients. */
     public ListenerConfig(
             String host, int port, @Nullable Tls tls, boolean allowPlain, @Nullable WebSocketSettings webSocket) {
-        this(host, port, tls, allowPlain, webSocket, false);
+        this(host, port, tls, allowPlain, webSocket, null);
     }
 
     /** A listener without TLS or WebSocket. */
@@ -47,7 +47,7 @@ public record ListenerConfig(
     }
 
     public ConnectionType type() {
-        return isForLeafs
+        return leafs != null
                 ? ConnectionType.LEAFNODE
                 : webSocket == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
     }

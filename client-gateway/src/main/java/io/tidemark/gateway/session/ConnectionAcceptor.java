@@ -12,6 +12,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.gateway.access.Authenticator;
 import io.tidemark.gateway.access.ConnectionType;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.listener.Sockets;
 import io.tidemark.gateway.memory.HeapBudget;
@@ -121,10 +122,13 @@ public final class ConnectionAcceptor implements AutoCloseable {
         }
     }
 
-    /** Publishes a message without a client connection to the streams that capture its subject. Any thread. */
+    /**
+     * Publishes a message without a client connection to the streams that capture its subject. Any thread; messages
+     * from one thread for one account stay in order.
+     */
     public void intoStreams(String account, Message message) {
-        anyLoop(message.subject().hashCode()).execute(() -> {
-            GatewayLoop loop = anyLoop(message.subject().hashCode());
+        GatewayLoop loop = anyLoop(account.hashCode());
+        loop.execute(() -> {
             RouteCache cache = loop.cacheFor(account);
             loop.append(setup.router().streams(cache, message.subject()), cache, message, () -> {});
         });
@@ -221,7 +225,7 @@ public final class ConnectionAcceptor implements AutoCloseable {
 
     private CompletableFuture<Channel> handshake(
             GatewayLoop loop, InetSocketAddress address, OutboundLeafHandshake handshake) {
-        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, true);
+        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, LeafSettings.DEFAULT);
         BoundListener boundListener = new BoundListener(listenerConfig, 0, new ServerInfo.Listening("", 0));
         CompletableFuture<Channel> opened = new CompletableFuture<>();
         new Bootstrap()

@@ -45,6 +45,14 @@ final class InboundLeafSession extends LeafSession {
     @Override
     void admitted() {
         super.admitted();
+        if (!settings.admits(leaf.version())) {
+            fail(
+                    "connection rejected since minimum version required is "
+                            + ProtocolWriter.quoted(settings.minVersion()),
+                    CloseReason.MINIMUM_VERSION);
+            return;
+        }
+
         if (setup.authenticator().isSystemAccount(client.account())) {
             fail("leaf nodes of the system account are not supported yet", CloseReason.PROTOCOL_VIOLATION);
             return;

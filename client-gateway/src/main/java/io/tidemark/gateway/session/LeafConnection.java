@@ -85,6 +85,12 @@ final class LeafConnection implements Leaf, Publisher {
         return received == null ? "" : received.server();
     }
 
+    /** The remote server's version; empty until it is known. */
+    String version() {
+        LeafHello received = hello;
+        return received == null ? "" : received.version();
+    }
+
     /** The subjects in which the remote server has registered interest. Any thread. */
     List<String> listensTo() {
         synchronized (theirs) {
@@ -145,7 +151,11 @@ final class LeafConnection implements Leaf, Publisher {
         LOG.info("{} - Leafnode connection created for account: {}", session, account);
         writer.write(out -> NatsEncoder.interest(out, setup.sessions().loopSubject(account), "", 1));
         feed = new LeafInterestSender(
-                setup.router().interestOf(account, origin()), this::mayHearOf, writer, output, loop);
+                setup.router().interestOf(account, origin(), session.settings.isolatesInterest()),
+                this::mayHearOf,
+                writer,
+                output,
+                loop);
     }
 
     boolean isEstablished() {

@@ -1,11 +1,13 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,9 +23,11 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
             List.of("Loop detected", "same cluster name", "Permissions Violation");
 
     final LeafConnection leaf;
+    final LeafSettings settings;
 
     LeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
         super(channel, loop, setup, boundListener);
+        settings = Objects.requireNonNull(boundListener.listener().leafs());
         leaf = new LeafConnection(this, client, publishing, writer, output, loop, setup);
     }
 

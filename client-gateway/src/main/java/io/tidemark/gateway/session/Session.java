@@ -57,6 +57,8 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private static final int BEFORE_LOGIN_BYTES_IF_FULL = 128 << 10;
 
     private final long id;
+    private final long connectedAtNanos;
+
     final Channel channel;
     final GatewayLoop loop;
     final SessionSetup setup;
@@ -89,7 +91,9 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
     Session(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
         this.id = setup.sessions().nextId();
+        connectedAtNanos = setup.nanoTime().getAsLong();
         this.channel = channel;
+
         this.loop = loop;
         this.setup = setup;
         output = new SessionOutput(
@@ -412,6 +416,10 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     /** Called when the client's CONNECT has been accepted. */
     void admitted() {
         pings.loggedIn();
+        if (stats.rttNanos == 0) {
+            stats.rttNanos = Math.max(1, setup.nanoTime().getAsLong() - connectedAtNanos); // until the first PONG
+        }
+
         decoder.headersAllowed(client.options().delivery().headers());
         writer.ok();
     }

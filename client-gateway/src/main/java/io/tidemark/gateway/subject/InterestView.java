@@ -14,6 +14,7 @@ public final class InterestView {
     private final AccountSubjects account;
     private final StreamSubjects streams;
     private final String except;
+    private final boolean isIsolated;
 
     /** A watcher's registration. Closing it throws no checked exception. */
     public interface Watch extends AutoCloseable {
@@ -22,10 +23,11 @@ public final class InterestView {
     }
 
     /** {@code except} is the {@link Leaf#origin} whose interest is excluded. */
-    InterestView(AccountSubjects account, StreamSubjects streams, String except) {
+    InterestView(AccountSubjects account, StreamSubjects streams, String except, boolean isIsolated) {
         this.account = account;
         this.streams = streams;
         this.except = except;
+        this.isIsolated = isIsolated;
     }
 
     /**
@@ -58,7 +60,9 @@ public final class InterestView {
     }
 
     private boolean isExcepted(String leaf) {
-        return leaf.equals(except) || leaf.startsWith(Leaf.HUB) && except.startsWith(Leaf.HUB);
+        return leaf.equals(except)
+                || (isIsolated && !leaf.isEmpty())
+                || leaf.startsWith(Leaf.HUB) && except.startsWith(Leaf.HUB);
     }
 
     /** Visits each subject and queue that may have interest, possibly more than once. */

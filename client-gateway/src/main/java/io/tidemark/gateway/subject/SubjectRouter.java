@@ -20,6 +20,7 @@ import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.MessageRun;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -215,9 +216,9 @@ public final class SubjectRouter {
         interest.behind(leaf, account, subject, queue, count);
     }
 
-    /** The account's interest, excluding that of leaf nodes with this {@link Leaf#origin}. */
-    public InterestView interestOf(String account, String exceptLeaf) {
-        return new InterestView(account(account), streams, exceptLeaf);
+    /** The account's interest, excluding that of leaf nodes with this {@link Leaf#origin}, or of all if isolated. */
+    public InterestView interestOf(String account, String exceptLeaf, boolean isIsolated) {
+        return new InterestView(account(account), streams, exceptLeaf, isIsolated);
     }
 
     /**
@@ -294,13 +295,27 @@ public final class SubjectRouter {
         domainPrefix = name.isEmpty() ? "" : "$JS." + name + ".API.";
     }
 
-    /** Strips the domain prefix from a bucket subject, then applies the account's subject mappings. */
+    /** Strips the domain from a bucket subject or an imported API subject, then applies the account's subject mappings. */
     public String mapped(RouteCache cache, String published) {
-        String subject = !domainPrefix.isEmpty() && published.startsWith(domainPrefix + "$")
-                ? published.substring(domainPrefix.length())
+        String subject = !domainPrefix.isEmpty() && published.startsWith(domainPrefix)
+                ? withoutDomain(cache, published)
                 : published;
+
         SubjectMappings mappings = cache.account.mappings();
         return mappings.isEmpty() ? subject : mappings.map(subject, random);
+    }
+
+    private String withoutDomain(RouteCache cache, String published) {
+        String rest = published.substring(domainPrefix.length());
+        if (rest.startsWith("$")) {
+            return rest;
+        }
+        String plain = "$JS.API." + rest;
+        return !isImportedService(cache, published) && isImportedService(cache, plain) ? plain : published;
+    }
+
+    private boolean isImportedService(RouteCache cache, String subject) {
+        return Arrays.stream(match(cache, subject).imports).anyMatch(each -> each.answers() != null);
     }
 
     /** The streams that capture the subject. */

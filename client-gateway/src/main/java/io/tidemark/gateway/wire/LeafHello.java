@@ -15,6 +15,8 @@ import java.util.List;
  */
 public record LeafHello(
         String server,
+        String version,
+
         String cluster,
         String domain,
         boolean isHub,

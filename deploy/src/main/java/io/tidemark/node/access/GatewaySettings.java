@@ -81,7 +81,8 @@ public final class GatewaySettings {
         NodeConfig.Listen leafs = leafNodes == null ? null : leafNodes.listen();
         if (leafNodes != null && leafs != null) {
             listenerSpecs.add(new ListenerSpec(
-                    new ListenerConfig(leafs.host(), leafs.port(), tls(leafNodes.tls()), false, null, true),
+                    new ListenerConfig(
+                            leafs.host(), leafs.port(), tls(leafNodes.tls()), false, null, leafNodes.settings()),
                     leafNodes.advertise()));
         }
         listenerSpecs.forEach(listener -> checkPort(listener.advertise()));

@@ -94,10 +94,10 @@ final class AccountSharing {
         String here = local(wanted, source);
         ways.add(new ImportRoute(
                 account,
-                here,
+                SubjectImport.pattern(here),
                 new SubjectImport(
                         source.account,
-                        SubjectImport.mapper(here, source.subject),
+                        SubjectImport.reverseMapper(source.subject, here),
                         new Answers(!export.responseType.equals("Singleton"), export.threshold))));
     }
 

@@ -55,6 +55,16 @@ final class Addresses {
         return Optional.of(new Credentials(unescaped(cell, parts[0]), unescaped(cell, parts[1])));
     }
 
+    /** Like {@link #credentials}. A token alone is ignored, as in nats-server, whose routes take no tokens. */
+    static Optional<Credentials> routeCredentials(Cell cell, String url) {
+        if (url.matches("([a-z-]+://)?[^:/@]*@[^@]*")) {
+            cell.problems()
+                    .warn("A token in a route URL has no effect: use cluster.authorization with a user and a password");
+            return Optional.empty();
+        }
+        return credentials(cell, url);
+    }
+
     /** Decodes a percent-encoded part of a URL. */
     static String unescaped(Cell cell, String text) {
         try {

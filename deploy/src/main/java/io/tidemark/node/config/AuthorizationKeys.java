@@ -51,7 +51,7 @@ final class AuthorizationKeys {
                             }
                         }),
                         used(
-                                "default_permissions/permissions",
+                                "default_permissions/default_permission/permissions",
                                 "all",
                                 "Permissions for users that have none of their own.",
                                 (draft, value) -> draft.defaultPermissions = PermissionKeys.read(value)),
@@ -71,8 +71,11 @@ final class AuthorizationKeys {
                         used(
                                 "pass/password",
                                 "",
-                                "Password, in plain text or as a bcrypt hash.",
-                                (draft, value) -> draft.password = value.secret()),
+                                "Password, in plain text or as a bcrypt hash. Only that of the `no_auth_user` may be empty.",
+                                (draft, value) -> {
+                                    draft.password = value.word();
+                                    draft.emptyPassword = draft.password.isEmpty() ? value : null;
+                                }),
                         used(
                                 "permission/permissions/authorization",
                                 "all",
@@ -131,6 +134,16 @@ final class AuthorizationKeys {
         }
         user.account = account;
         draft.users.add(user);
+    }
+
+    /** An empty password lets everybody in as that user, which only {@code no_auth_user} is meant to do. */
+    static void checkEmptyPasswords(ConfigDraft draft) {
+        for (UserDraft user : draft.users) {
+            Cell empty = user.emptyPassword;
+            if (empty != null && !user.name.equals(draft.noAuthUser)) {
+                empty.problems().add(empty.place(), empty.emptySecret());
+            }
+        }
     }
 
     private static String nkey(Cell cell) {

@@ -42,7 +42,7 @@ final class ClusterKeys {
                         used("routes", "none", "Route URLs of the other nodes.", (draft, value) -> {
                             for (Cell route : value.list()) {
                                 draft.routes.add(Addresses.route(route, route.word()));
-                                Addresses.credentials(route, route.word()).ifPresent(draft.routeCredentials::add);
+                                Addresses.routeCredentials(route, route.word()).ifPresent(draft.routeCredentials::add);
                             }
                         }),
                         used(

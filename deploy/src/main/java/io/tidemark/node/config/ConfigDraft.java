@@ -170,6 +170,10 @@ final class ConfigDraft {
     static final class UserDraft {
         String name = "";
         String password = "";
+
+        /** Where the password is given as empty; null if it isn't. */
+        ConfigSection.@Nullable Cell emptyPassword;
+
         String nkey = "";
         String account = "$G";
         List<String> connections = List.of();

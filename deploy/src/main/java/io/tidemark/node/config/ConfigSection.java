@@ -70,9 +70,13 @@ final class ConfigSection<D> {
         String secret() {
             String secret = word();
             if (secret.isEmpty()) {
-                throw problems.at(place, key + " is empty: leave it out, or give it a value");
+                throw problems.at(place, emptySecret());
             }
             return secret;
+        }
+
+        String emptySecret() {
+            return key + " is empty: leave it out, or give it a value";
         }
 
         long number() {

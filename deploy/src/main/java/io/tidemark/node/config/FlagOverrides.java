@@ -107,7 +107,8 @@ final class FlagOverrides {
             draft.cluster().routeCredentials.clear();
             for (String route : value.split(",", -1)) {
                 draft.cluster().routes.add(Addresses.route(cell("routes", route), route));
-                Addresses.credentials(cell("routes", route), route).ifPresent(draft.cluster().routeCredentials::add);
+                Addresses.routeCredentials(cell("routes", route), route)
+                        .ifPresent(draft.cluster().routeCredentials::add);
             }
         });
     }

@@ -125,6 +125,7 @@ final class JetStreamKeys {
                                 "unlimited",
                                 "Longest `duplicate_window` that a stream may set.",
                                 (draft, value) -> draft.duplicateWindow = value.duration()),
+                        refused("default_max_consumers"),
                         ignored("max_ha_assets", ""),
                         ignored("batch", "")));
     }

@@ -4,12 +4,14 @@ import static io.tidemark.node.config.ConfigSection.ignored;
 import static io.tidemark.node.config.ConfigSection.refused;
 import static io.tidemark.node.config.ConfigSection.used;
 
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.node.config.ConfigDraft.UserDraft;
 import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
+import io.tidemark.node.config.syntax.ConfigException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,10 +36,16 @@ final class LeafNodeKeys {
         String user = "";
         String password = "";
         String account = "";
+        String minVersion = "";
+        boolean isolatesInterest;
 
         NodeConfig.@Nullable LeafNodes config() {
             if (listen.port() == 0 && remotes.isEmpty()) {
                 return null;
+            }
+            if (isolatesInterest && !remotes.isEmpty()) {
+                throw new ConfigException(
+                        "leafnodes.isolate_leafnode_interest is not supported yet together with remotes");
             }
             List<UserDraft> logins = user.isEmpty() ? users : List.of(single());
             return new NodeConfig.LeafNodes(
@@ -49,7 +57,8 @@ final class LeafNodeKeys {
                             .toList(),
                     account,
                     remotes,
-                    hubFiles);
+                    hubFiles,
+                    new LeafSettings(minVersion, isolatesInterest));
         }
 
         private UserDraft single() {
@@ -102,14 +111,30 @@ final class LeafNodeKeys {
                                 "Hubs to which this node connects as a leaf node: `{ url:"
                                         + " nats-leaf://hub:7422, account: …, credentials: … }`.",
                                 (draft, value) -> value.list().forEach(cell -> RemoteKeys.read(cell, draft))),
+                        used(
+                                "min_version/minimum_version",
+                                "any",
+                                "Oldest server version that may connect as a leaf node; at least 2.8.0.",
+                                (draft, value) -> draft.minVersion = minVersion(value)),
+                        used(
+                                "isolate_leafnode_interest/isolate",
+                                "false",
+                                "Tell no leaf node of other leaf nodes' subscriptions. Refused together with `remotes`.",
+                                (draft, value) -> draft.isolatesInterest = value.flag()),
                         ignored("no_advertise", ""),
                         ignored("compression", ""),
                         ignored("reconnect/reconnect_delay/reconnect_interval", ""),
                         ignored("dial_timeout", ""),
                         ignored("write_deadline", ""),
-                        ignored("write_timeout", ""),
-                        refused("min_version/minimum_version"),
-                        refused("isolate_leafnode_interest/isolate")));
+                        ignored("write_timeout", "")));
+    }
+
+    /** Older servers don't send their version. */
+    private static String minVersion(Cell cell) {
+        if (!new LeafSettings("2.8.0", false).admits(cell.text())) {
+            throw cell.problems().at(cell.place(), "the minimum version should be at least 2.8.0");
+        }
+        return cell.text();
     }
 
     private static void authorize(LeafNodesDraft draft, Cell cell) {

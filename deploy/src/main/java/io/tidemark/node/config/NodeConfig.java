@@ -5,6 +5,7 @@ import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.access.resolver.DirectoryJwtResolver;
 import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.TlsSettings;
 import io.tidemark.gateway.listener.WebSocketSettings;
 import io.tidemark.gateway.session.LeafRemote;
@@ -94,7 +95,8 @@ public record NodeConfig(
             List<User> users,
             String account,
             List<LeafRemote> remotes,
-            List<HubFiles> hubFiles) {
+            List<HubFiles> hubFiles,
+            LeafSettings settings) {
         public LeafNodes {
             remotes = List.copyOf(remotes);
             hubFiles = List.copyOf(hubFiles);

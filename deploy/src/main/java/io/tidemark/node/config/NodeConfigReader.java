@@ -33,6 +33,7 @@ final class NodeConfigReader {
             ConfigFile.Parsed parsed = ConfigFile.read(Path.of(file), environment);
             problems = new Problems(parsed.referenced());
             ServerKeys.block().read(parsed.root(), problems, reader.draft);
+            AuthorizationKeys.checkEmptyPasswords(reader.draft);
             digest = parsed.digest();
         }
         problems.check();

@@ -93,10 +93,13 @@ final class OperatorKeys {
                                 used("ttl", "", "", (parts, value) -> parts.ttl = value.duration()),
                                 refused("hard_delete")))
                 .read(cell, draft);
+        if (draft.type.toUpperCase(Locale.ROOT).matches("MEM(ORY)?")) {
+            return Resolver.MEMORY;
+        }
         boolean isCache = draft.type.equalsIgnoreCase("cache");
         if (!isCache && !draft.type.equalsIgnoreCase("full")) {
             throw cell.problems()
-                    .at(cell.place(), "resolver type \"" + draft.type + "\" is unknown: use full or cache");
+                    .at(cell.place(), "resolver type \"" + draft.type + "\" is unknown: use full, cache or mem");
         }
         if (draft.directory.isEmpty()) {
             throw cell.problems().at(cell.place(), "dir has no value and needs to point to a directory");

@@ -145,7 +145,7 @@ final class ServerKeys {
                                 "Maximum number of subscriptions per connection; 0 means unlimited.",
                                 (draft, value) -> draft.maxSubscriptions = Math.max(0, value.count())),
                         used(
-                                "max_sub_tokens",
+                                "max_sub_tokens/max_subscription_tokens",
                                 "0",
                                 "Maximum number of tokens in a subscription's subject, from 1 to 255;"
                                         + " unlimited if not set.",
@@ -235,14 +235,14 @@ final class ServerKeys {
                                     WebSocketKeys.block().read(value, draft.webSocket);
                                 }),
                         used(
-                                "operator/operators",
+                                "operator/operators/root/roots/root_operator/root_operators",
                                 "",
                                 "Trusted operators, each given as a JWT or as the path of a JWT file."
                                         + " Enables operator mode.",
                                 (draft, value) ->
                                         value.list().forEach(cell -> draft.operators.add(OperatorKeys.token(cell)))),
                         used(
-                                "resolver",
+                                "resolver/account_resolver/accounts_resolver",
                                 "MEMORY",
                                 "Source of account JWTs: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
                                 (draft, value) -> draft.resolver = OperatorKeys.resolver(value)),
@@ -298,7 +298,7 @@ final class ServerKeys {
                         ignored("server_metadata", ""),
                         ignored("connect_error_reports", ""),
                         ignored("reconnect_error_reports", ""),
-                        ignored("disable_sublist_cache", ""),
+                        ignored("disable_sublist_cache/no_sublist_cache", ""),
                         ignored("no_fast_producer_stall", ""),
                         ignored("prof_port", ""),
                         ignored("prof_block_rate", ""),
@@ -312,7 +312,7 @@ final class ServerKeys {
                         ignored("write_timeout", ""),
                         refused("syslog"),
                         refused("remote_syslog"),
-                        refused("no_system_account"),
+                        refused("no_system_account/no_system/no_sys_acc"),
                         refused("default_js_domain"),
                         refused("resolver_tls"),
                         refused("trusted_keys/trusted"),

@@ -92,7 +92,7 @@ final class TlsKeys {
                                 "PEM file with the CA certificates used to verify client certificates.",
                                 (draft, value) -> draft.authorities = Path.of(value.text())),
                         used(
-                                "certs",
+                                "certs/certificates",
                                 "",
                                 "Additional certificates, each with `cert_file` and `key_file`, selected by"
                                         + " the server name that the client requests (SNI).",

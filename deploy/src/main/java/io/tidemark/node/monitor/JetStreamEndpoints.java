@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
 public final class JetStreamEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(JetStreamEndpoints.class);
     private static final Duration LEADERS_ANSWER_WITHIN = Duration.ofSeconds(2);
+    /** What nats-server shows with {@code sync_always}. The CLI shows nothing about syncing without an interval. */
+    private static final Duration SHOWN_SYNC_INTERVAL = Duration.ofMinutes(2);
+
     /** The consumer limit of a stream that sets none: unlimited. */
     private static final int DEFAULT_MAX_CONSUMERS = -1;
     /** How nats-server shows that an account has no reservation. */
@@ -125,8 +128,9 @@ public final class JetStreamEndpoints {
         json.number("max_memory", limits.memoryBytes())
                 .number("max_storage", limits.fileBytes())
                 .text("store_dir", config.get().jetStream().storeDirectory().toString())
-                .number("sync_interval", 0)
+                .number("sync_interval", SHOWN_SYNC_INTERVAL.toNanos())
                 .flag("sync_always", true)
+                .textIfAny("domain", config.get().jetStream().domain())
                 .flagIfAny("strict", config.get().jetStream().strict());
     }
 

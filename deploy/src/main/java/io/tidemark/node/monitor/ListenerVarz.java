@@ -19,7 +19,7 @@ final class ListenerVarz {
 
     private ListenerVarz() {}
 
-    static void leafNodes(Json json, NodeConfig config) {
+    static void leafNodes(Json json, NodeConfig config, int port) {
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
         if (leafNodes == null) {
             return;
@@ -28,7 +28,7 @@ final class ListenerVarz {
         TlsSettings tls = leafNodes.tls();
         if (listen != null) {
             json.text("host", listen.host())
-                    .number("port", listen.port())
+                    .number("port", port)
                     .number("auth_timeout", seconds(timeToConnect(config, tls)))
                     .number("tls_timeout", tlsTimeout(tls))
                     .flagIfAny("tls_required", tls != null)
@@ -50,7 +50,7 @@ final class ListenerVarz {
         }
     }
 
-    static void webSocket(Json json, NodeConfig config) {
+    static void webSocket(Json json, NodeConfig config, int port) {
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket == null) {
             return;
@@ -58,7 +58,7 @@ final class ListenerVarz {
         WebSocketSettings settings = webSocket.settings();
         Duration timeToConnect = settings.authTimeout();
         json.text("host", webSocket.listen().host())
-                .number("port", webSocket.listen().port())
+                .number("port", port)
                 .textIfAny("advertise", webSocket.advertise())
                 .textIfAny("no_auth_user", webSocket.users().noAuthUser())
                 .textIfAny("jwt_cookie", settings.cookies().jwt())

@@ -95,8 +95,8 @@ final class RaftEndpoint implements MonitoringResponse {
                 .text("state", status.leadership().role().name())
                 .number("size", status.members().size())
                 .number("quorum_needed", status.members().size() / 2 + 1)
-                .number("committed", status.commitIndex())
-                .number("applied", status.appliedIndex())
+                .number("committed", Math.max(0, status.commitIndex()))
+                .number("applied", Math.max(0, status.appliedIndex()))
                 .text("leader", leader == null ? "" : NodeFacts.hash(leader.node()))
                 .number("term", status.leadership().term())
                 .object(
@@ -114,13 +114,13 @@ final class RaftEndpoint implements MonitoringResponse {
     private static void raftAudit(Json json, AuditStatus status) {
         json.object(
                         "checksum",
-                        inner -> inner.number("index", status.checksumIndex())
+                        inner -> inner.number("index", Math.max(0, status.checksumIndex()))
                                 .number("value", Integer.toUnsignedLong(status.checksum()))
                                 .number("compared", status.checksumsCompared())
                                 .number("differed", status.checksumsDiffered()))
                 .object(
                         "comparison",
-                        inner -> inner.number("index", status.comparedIndex())
+                        inner -> inner.number("index", Math.max(0, status.comparedIndex()))
                                 .text("result", status.agreement().name()))
                 .object(
                         "scrub",

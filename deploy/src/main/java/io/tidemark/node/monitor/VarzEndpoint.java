@@ -1,6 +1,7 @@
 package io.tidemark.node.monitor;
 
 import io.tidemark.gateway.Gateway;
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.listener.TlsSettings;
 import io.tidemark.gateway.route.RouteTraffic;
@@ -56,9 +57,14 @@ public final class VarzEndpoint {
         limits(json);
         json.object("cluster", cluster::configured)
                 .object("gateway", none -> {})
-                .object("leaf", leafs -> ListenerVarz.leafNodes(leafs, config.get()))
+                .object(
+                        "leaf",
+                        leafs -> ListenerVarz.leafNodes(leafs, config.get(), gateway.port(ConnectionType.LEAFNODE)))
                 .object("mqtt", none -> {})
-                .object("websocket", webSocket -> ListenerVarz.webSocket(webSocket, config.get()))
+                .object(
+                        "websocket",
+                        webSocket ->
+                                ListenerVarz.webSocket(webSocket, config.get(), gateway.port(ConnectionType.WEBSOCKET)))
                 .object("jetstream", jetStream::varz)
                 .number(
                         "tls_timeout",

@@ -70,9 +70,9 @@ class ConfigSecretsTest {
     @CsvSource(delimiter = '|', textBlock = """
         authorization { token: $EMPTY }                         | token is empty
         authorization { token: '' }                             | token is empty
-        authorization { token: ~}                               | Expected value but found new line
+        authorization { token: ~}                               | Expected value but found '}'
         authorization { token: }                                | Expected value but found '}'
-        authorization {~ user: a~ password:~}                   | Expected value but found new line
+        authorization {~ user: a~ password:~}                   | Expected value but found '}'
         authorization { user: a, password: $EMPTY }             | password is empty
         accounts { A { users: [{user: a, password: $EMPTY}] } } | password is empty
         """)

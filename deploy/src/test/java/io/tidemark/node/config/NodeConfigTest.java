@@ -54,6 +54,32 @@ class NodeConfigTest {
                 .hasMessageContaining("max_payload (104857600) is more than the links between a cluster's nodes carry");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "leafnodes\n{\n port: 7422\n}",
+                "leafnodes {\n port:\n 7422\n tls_is_off = 1\n no_advertise\n = $tls_is_off }",
+                "leafnodes { port: 7422, min_version: 2.8.0, isolate_leafnode_interest: true }",
+                "leafnodes { port: 7422 }, no_sublist_cache: true, max_subscription_tokens: 16, no_sys_acc: false",
+                "leafnodes { port: 7422 }, authorization { default_permission: { publish: a }, users: [{user: a, password: p}] }",
+                "leafnodes { port: 7422 }, cluster { name: c, port: 6222, routes: [\"nats-route://token@127.0.0.1:6222\"] }"
+            })
+    void takesWhatNatsServerTakes(String text) throws IOException {
+        assertThat(read(text).leafNodes())
+                .extracting(NodeConfig.LeafNodes::listen)
+                .isEqualTo(new NodeConfig.Listen("0.0.0.0", 7422));
+    }
+
+    @Test
+    void onlyTheNoAuthUserMayHaveAnEmptyPassword() throws IOException {
+        String guest = "accounts { A { users: [{ user: guest, password: \"\" }, { user: other, password: p }] } }\n";
+
+        assertThat(read(guest + "no_auth_user: guest").authorization().noAuthUser())
+                .isEqualTo("guest");
+        assertThatThrownBy(() -> read(guest + "no_auth_user: other")).hasMessageContaining("password is empty");
+        assertThatThrownBy(() -> read(guest)).hasMessageContaining("password is empty");
+    }
+
     @Test
     void theDefaultsMatchNatsServer() {
         NodeConfig config = NodeConfig.read(CommandLine.parse(), Map.of(), NodeConfig.Defaults.ORIGINAL);

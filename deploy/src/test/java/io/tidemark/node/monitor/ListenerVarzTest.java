@@ -24,7 +24,7 @@ class ListenerVarzTest {
 
     private String leafNodes(String text) throws IOException {
         NodeConfig config = read(text);
-        return Json.object(json -> ListenerVarz.leafNodes(json, config)).utf8();
+        return Json.object(json -> ListenerVarz.leafNodes(json, config, 7422)).utf8();
     }
 
     @Test
@@ -45,7 +45,8 @@ class ListenerVarzTest {
     void webSocketsAreShownAsTheyAreConfigured() throws IOException {
         NodeConfig config = read("websocket { listen: \"127.0.0.1:8080\", no_tls: true, same_origin: true }");
 
-        assertThat(Json.object(json -> ListenerVarz.webSocket(json, config)).utf8())
+        assertThat(Json.object(json -> ListenerVarz.webSocket(json, config, 8080))
+                        .utf8())
                 .isEqualTo("""
                     {"host":"127.0.0.1","port":8080,"no_tls":true,"same_origin":true}\
                     """);

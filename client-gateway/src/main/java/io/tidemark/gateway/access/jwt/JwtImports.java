@@ -135,12 +135,8 @@ final class JwtImports {
     private static SubjectMapper mapper(JsonObject wanted) {
         String ours = local(wanted);
         return wanted.text("type").equals("service")
-                ? SubjectImport.mapper(pattern(ours), inOrderOf(ours, exported(wanted)))
+                ? SubjectImport.reverseMapper(exported(wanted), ours)
                 : SubjectImport.mapper(wanted.text("subject"), ours);
-    }
-
-    private static String pattern(String local) {
-        return local.replaceAll("\\$[0-9]+", "*");
     }
 
     private void add(List<ImportRoute> imports, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
@@ -252,32 +248,7 @@ final class JwtImports {
                 threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold));
         return new ImportRoute(
                 account.account().name(),
-                pattern(local(wanted)),
+                SubjectImport.pattern(local(wanted)),
                 new SubjectImport(exporting.account().name(), mapper(wanted), answers));
-    }
-
-    /**
-     * Replaces each wildcard in the exporter's subject with a reference to the matching wildcard of the local subject.
-     * {@code $2} in the local subject stands for the exporter's second wildcard.
-     */
-    private static String inOrderOf(String ours, String theirs) {
-        List<Integer> references = new ArrayList<>();
-        int plain = 0;
-        for (String token : ours.split("\\.", -1)) {
-            if (token.equals("*")) {
-                references.add(++plain);
-            } else if (token.matches("\\$[0-9]+")) {
-                references.add(Integer.parseInt(token.substring(1)));
-            }
-        }
-        StringBuilder result = new StringBuilder();
-        int wildcard = 0;
-        for (String token : theirs.split("\\.", -1)) {
-            boolean isWildcard = token.equals("*");
-            wildcard += isWildcard ? 1 : 0;
-            result.append(result.length() == 0 ? "" : ".")
-                    .append(isWildcard ? "$" + (references.indexOf(wildcard) + 1) : token);
-        }
-        return result.toString();
     }
 }

@@ -89,6 +89,7 @@ public final class LeafJson {
         return JsonObject.read(text.toArray())
                 .map(json -> new LeafHello(
                         json.text("server_name").isEmpty() ? json.text("name") : json.text("server_name"),
+                        json.text("version"),
                         json.text("cluster"),
                         json.text("domain"),
                         json.flag("is_hub"),

@@ -26,6 +26,7 @@ public enum CloseReason {
     ACCOUNT_CHANGED("Client Closed"),
     WRONG_PORT("Incorrect Port"),
     CLUSTER_NAMES_IDENTICAL("Cluster Names Identical"),
+    MINIMUM_VERSION("Minimum Version Required"),
     DUPLICATE_LEAF("Duplicate Remote LeafNode Connection");
 
     private final String text;

@@ -3,6 +3,9 @@ package io.tidemark.gateway.subject.interest;
 import io.tidemark.stream.model.subject.SubjectMapper;
 import io.tidemark.stream.model.subject.SubjectTransform;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,5 +38,38 @@ public record SubjectImport(
             throw new IllegalArgumentException(problem);
         }
         return SubjectMapper.of(transform).orElseThrow();
+    }
+
+    /** The subjects that a local name stands for: each reference such as {@code $1} becomes a wildcard. */
+    public static String pattern(String local) {
+        return local.replaceAll("(?<=^|\\.)\\$\\d+(?=\\.|$)", "*");
+    }
+
+    /**
+     * Maps requests from a service's local name, in which {@code $1} stands for the first wildcard of the exported
+     * subject, to that subject. Throws {@link IllegalArgumentException} if the two are incompatible.
+     */
+    public static SubjectMapper reverseMapper(String exported, String local) {
+        List<Integer> references = new ArrayList<>();
+        int plain = 0;
+        for (String token : local.split("\\.", -1)) {
+            if (token.equals("*")) {
+                references.add(++plain);
+            } else if (token.matches("\\$[0-9]+")) {
+                references.add(Integer.parseInt(token.substring(1)));
+            }
+        }
+        StringJoiner destination = new StringJoiner(".");
+        int wildcard = 0;
+        for (String token : exported.split("\\.", -1)) {
+            if (!token.equals("*")) {
+                destination.add(token);
+            } else if (references.contains(++wildcard)) {
+                destination.add("$" + (references.indexOf(wildcard) + 1));
+            } else {
+                throw new IllegalArgumentException(local + " has nothing for wildcard " + wildcard + " of " + exported);
+            }
+        }
+        return mapper(pattern(local), destination.toString());
     }
 }

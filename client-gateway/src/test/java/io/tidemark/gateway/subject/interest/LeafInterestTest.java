@@ -91,7 +91,7 @@ class LeafInterestTest {
 
     @Test
     void aLeafIsSentTheInterestOfOthers() throws Exception {
-        InterestView seen = router.interestOf("A", "east");
+        InterestView seen = router.interestOf("A", "east", false);
         Set<String> changed = new HashSet<>();
         try (AutoCloseable watch = seen.watch((subject, queue) -> changed.add(subject + " " + queue))) {
             subscribe(east1, "q", 2);

@@ -150,17 +150,27 @@ public final class ConfigFile {
             include(entries);
             return;
         }
+        skipLineEnds();
         if (in.peek() == '=' || in.peek() == ':') {
             in.skip();
             in.skipBlanks();
+            if (scopes.size() > 1) {
+                skipLineEnds(); // only inside a block may a value follow its separator on a later line
+            }
             if (in.peek() == '\n' || in.peek() == '}') {
                 throw in.parseError("Expected value but found " + (in.peek() == '\n' ? "new line" : "'}'"));
             }
-        } else if (in.isAtEnd() || in.peek() == '\n') {
+        } else if (in.isAtEnd() || in.peek() == '}') {
             throw new ConfigException("config is invalid (" + place + ")");
         }
         ConfigValue value = value(false);
         entries.put(key, new Entry(key, place, value));
+    }
+
+    private void skipLineEnds() {
+        if (in.peek() == '\n') {
+            in.skipSpaceAndComments();
+        }
     }
 
     private void include(Map<String, Entry> entries) {
