@@ -11,7 +11,6 @@ import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
 import io.tidemark.gateway.json.api.AccountInfoJson.AccountUse;
 import io.tidemark.gateway.json.api.AccountInfoJson.ApiUse;
 import io.tidemark.gateway.json.api.AccountInfoJson.TierUse;
-import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Storage;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +87,6 @@ final class AccountApi {
     }
 
     private static long reservedBytes(Described described) {
-        StreamConfig config = described.stream().config();
-        return Math.max(0, config.limits().maxBytes()) * config.replicas();
+        return Math.max(0, described.stream().config().limits().maxBytes());
     }
 }

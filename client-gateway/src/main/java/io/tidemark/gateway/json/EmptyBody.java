@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 public final class EmptyBody {
     private EmptyBody() {}
 
-    /** True for no bytes, only whitespace, or {@code {}} with optional whitespace around it. */
+    /** True for no bytes, only whitespace, or {@code {}} with optional whitespace. */
     public static boolean isEmpty(Bytes body) {
         if (body.isEmpty()) {
             return true;
         }
         String text = body.size() > 64 ? "" : text(body);
-        return body.size() <= 64 && (text.isEmpty() || text.equals("{}"));
+        return body.size() <= 64 && (text.isEmpty() || text.matches("\\{\\s*}"));
     }
 
     /**

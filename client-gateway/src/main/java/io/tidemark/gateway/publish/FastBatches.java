@@ -135,7 +135,8 @@ final class FastBatches {
 
     private boolean go(StreamTarget stream, RouteCache account, Key key, Batch batch, Step step, String reply) {
         if (step.operation == Operation.PING) {
-            acks.flow(account, reply, batch.acknowledged, batch.interval);
+            ping(stream, account, key, batch, step, reply);
+
             return false;
         }
         if (step.sequence != batch.expected) {
@@ -157,6 +158,20 @@ final class FastBatches {
         }
         batch.inFlight++;
         return true;
+    }
+
+    /** A ping carries the sequence of the last message that was sent, so it reveals a gap at the end. */
+    private void ping(StreamTarget stream, RouteCache account, Key key, Batch batch, Step step, String reply) {
+        if (step.sequence >= batch.expected) {
+            acks.gap(account, reply, batch.expected, step.sequence + 1);
+            if (step.failsOnGap) {
+                batch.end(reply, batch.expected - 1);
+                finish(stream.name(), account, key, batch);
+                return;
+            }
+            batch.expected = step.sequence + 1;
+        }
+        acks.flow(account, reply, batch.acknowledged, batch.interval);
     }
 
     /** The chain of a registered message; null if its batch continues after a rejection. */

@@ -3,8 +3,10 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.Deliveries.DeliveryRequest;
 import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.gateway.subject.SubjectRouter.Destination;
+import io.tidemark.gateway.subject.interest.LeafInterest;
 import io.tidemark.gateway.subject.interest.Match;
 import io.tidemark.gateway.subject.interest.Message;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.ArrayList;
@@ -86,6 +88,40 @@ final class PushSubscribers {
     boolean staysHere(String account, String subject) {
         Match match = match(account, subject);
         return match.imports.length == 0 && match.nodes().findAny().isEmpty();
+    }
+
+    /**
+     * Whether a subscription has exactly this subject and queue group. In an account that imports exactly this subject,
+     * a wildcard counts too, as in nats-server.
+     */
+    boolean isPresentExactly(String account, String subject, @Nullable String queue) {
+        String group = queue == null ? "" : queue;
+        if (hasSubscription(account, subject, group)) {
+            return true;
+        }
+        for (SubjectImport stream : match(account, subject).imports) {
+            if (stream.answers() == null) {
+                String mapped = stream.mapper().map(subject, random);
+                Match there = match(stream.account(), mapped);
+                boolean isImportedExactly = router.account(account).interest().anyAt(subject, stream::equals);
+                boolean isMatched = queue == null ? there.hasPlainSubscribers() : there.queue(queue) != null;
+                if (isImportedExactly ? isMatched : hasSubscription(stream.account(), mapped, group)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean hasSubscription(String account, String subject, String queue) {
+        return router.account(account)
+                .interest()
+                .anyAt(
+                        subject,
+                        interest -> interest.queue().equals(queue)
+                                && (interest instanceof Subscription
+                                        || interest instanceof RemoteInterest
+                                        || interest instanceof LeafInterest));
     }
 
     private boolean hasRoom(Match match) {

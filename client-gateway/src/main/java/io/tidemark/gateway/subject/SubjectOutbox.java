@@ -59,6 +59,11 @@ public final class SubjectOutbox implements Outbox {
     }
 
     @Override
+    public boolean hasExactInterest(String account, String subject, @Nullable String queue) {
+        return router.subscribers().isPresentExactly(account, subject, queue);
+    }
+
+    @Override
     public boolean hasRoom(String account, String subject) {
         return router.subscribers().hasRoom(account, subject);
     }

@@ -79,7 +79,7 @@ class ApiRequestsTest {
         assertThat(cluster.ask("STREAM.CREATE.E", "{\"name\":\"E\",\"num_replicas\":3,\"max_bytes\":1}"))
                 .contains("\"err_code\":10047");
         assertThat(cluster.ask("INFO", ""))
-                .contains("\"max_storage\":0,", "\"tiers\":{\"R1\":{", "\"R3\":{", "\"reserved_storage\":3000,");
+                .contains("\"max_storage\":0,", "\"tiers\":{\"R1\":{", "\"R3\":{", "\"reserved_storage\":1000,");
     }
 
     @Test

@@ -10,7 +10,7 @@ final class SilentLinkEvents implements OutboundLink.Events {
     @Override
     public void refused(OutboundLink link, String reason) {}
 
-        @Override
+    @Override
     public void declaredLost(String by, long generation) {}
 
     @Override

@@ -42,6 +42,14 @@ public interface Outbox {
     boolean hasInterest(String account, String subject, @Nullable String queue);
 
     /**
+     * True if a subscription on any node has exactly this subject and queue group, as a push consumer's client must.
+     * The default suits an implementation that has no wildcards.
+     */
+    default boolean hasExactInterest(String account, String subject, @Nullable String queue) {
+        return hasInterest(account, subject, queue);
+    }
+
+    /**
      * False while the path to a subscriber of the subject is congested; consumers then hold back their next message.
      */
     default boolean hasRoom(String account, String subject) {

@@ -31,6 +31,7 @@ import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
+import io.tidemark.stream.model.config.StreamConfig.Storage;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.message.SourceHeader;
@@ -309,7 +310,9 @@ final class ReplicatedStream {
         }
         long sequence = delete.sequence();
         if (sequence > content.totals.lastSequence) {
-            return declined("stream store EOF");
+            return content.config.storage() == Storage.MEMORY && content.appliesAtLeast(ApplyVersion.FORMAT_7)
+                    ? new FrameOutcome.Declined(JetStreamApiError.SEQUENCE_NOT_FOUND.with(Long.toString(sequence)))
+                    : declined("stream store EOF");
         }
         if (sequence < content.totals.firstSequence) {
             return declined("no message found");

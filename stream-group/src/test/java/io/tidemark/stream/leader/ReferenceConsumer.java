@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -341,13 +342,19 @@ final class ReferenceConsumer {
                 line.remove(0);
                 deliver(again);
             } else if (isFull()) {
+                endNoWaitPulls(pull -> pull.hasGot);
                 return;
+
             } else if (!deliverNext()) {
                 break;
             }
         }
+        endNoWaitPulls(pull -> pull.spec.expiresNanos() == 0 || pull.hasGot);
+    }
+
+    private void endNoWaitPulls(Predicate<Pull> which) {
         for (Pull pull : List.copyOf(pulls)) {
-            if (pull.spec.noWait() && (pull.spec.expiresNanos() == 0 || pull.hasGot)) {
+            if (pull.spec.noWait() && which.test(pull)) {
                 pulls.remove(pull);
                 send(pull.inbox + ": 404 No Messages");
             }

@@ -25,7 +25,8 @@ public final class MessageSelectorJson {
             })
             .input("multi_last", (draft, value, place) -> draft.multiLast = GoValue.texts(value, place))
             .input("up_to_seq", (draft, value, place) -> draft.upToSequence = GoValue.unsigned(value, place))
-            .input("up_to_time", (draft, value, place) -> draft.upToTimeNanos = GoValue.time(value))
+            // No message is older than the epoch, and 0 would mean that no time was given.
+            .input("up_to_time", (draft, value, place) -> draft.upToTimeNanos = Math.max(1, GoValue.time(value)))
             .input("no_hdr", (draft, value, place) -> draft.withoutHeaders = GoValue.flag(value, place));
 
     private MessageSelectorJson() {}

@@ -65,7 +65,11 @@ final class AckedConsumer extends ConsumerService {
 
     @Override
     public void reconfigure(LeaderScope newScope, ConsumerConfig newConfig, LazyView view, long nowNanos) {
+        if (push != null && !push.subject.equals(newConfig.push().deliverSubject())) {
+            pending.expireAll(); // the client on the former subject won't ack them
+        }
         super.reconfigure(newScope, newConfig, view, nowNanos);
+
         prepared.unwanted();
         acks.reconfigure(newScope, newConfig, client);
         if (newConfig.extension().ordersSubjects() != ordersSubjects) {
@@ -261,6 +265,10 @@ final class AckedConsumer extends ConsumerService {
                     : withdraw(view);
         }
         if (again == null && isFull()) {
+            if (settlements.isEmpty() && inFlight == 0) { // an ack that is still being recorded may make room
+                pulls.limitReached();
+            }
+
             return false;
         }
         StoredMessage message =
@@ -614,6 +622,12 @@ final class AckedConsumer extends ConsumerService {
     @Override
     long numPending(LazyView view) {
         return numAvailable(view) + pending.lines.neverDelivered();
+    }
+
+    /** Includes the messages whose first delivery is prefetched, or is still being recorded. */
+    @Override
+    long numPendingAfter(long shownStream, LazyView view) {
+        return source.numPending(view) + pending.lines.neverDelivered() + pending.countAfter(shownStream);
     }
 
     @Override

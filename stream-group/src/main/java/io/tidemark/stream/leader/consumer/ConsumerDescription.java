@@ -36,7 +36,7 @@ public final class ConsumerDescription {
                 ackPending,
                 snapshot.config().maxDeliver() == 1 ? 0 : unsettled.redelivered(),
                 service == null ? 0 : service.numWaiting(),
-                service == null ? 0 : service.numPending(view),
+                service == null ? 0 : service.numPendingAfter(position.deliveredStream(), view),
                 service != null && service.isPushBound(),
                 service == null ? StreamResponse.Pin.NONE : service.pulls.pinned.pin());
     }

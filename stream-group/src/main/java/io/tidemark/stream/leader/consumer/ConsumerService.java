@@ -208,7 +208,7 @@ public abstract class ConsumerService {
     }
 
     private void checkInterest(PushTarget target, long nowNanos) {
-        boolean isActive = scope.outbox().hasInterest(scope.account(), target.subject, target.group);
+        boolean isActive = scope.outbox().hasExactInterest(scope.account(), target.subject, target.group);
         interestCheckAtNanos = nowNanos + INTEREST_CHECK_NANOS;
         if (isActive && !target.isActive) {
             target.isActive = true;
@@ -525,6 +525,11 @@ public abstract class ConsumerService {
     /** The number of messages that were never delivered. */
     long numPending(LazyView view) {
         return source.numPending(view);
+    }
+
+    /** Like {@link #numPending}, for a client that is shown this last delivered stream sequence. */
+    long numPendingAfter(long shownStream, LazyView view) {
+        return numPending(view);
     }
 
     /** How many of the pending messages can be delivered now. */

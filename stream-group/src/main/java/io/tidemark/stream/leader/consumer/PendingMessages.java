@@ -188,6 +188,11 @@ final class PendingMessages {
         return !expired.isEmpty();
     }
 
+    /** Queues all entries whose timers are running, in sequence order. */
+    void expireAll() {
+        expire(Long.MAX_VALUE);
+    }
+
     long nextDeadlineNanos() {
         Timer timer = timers.first();
         while (timer != null && !isLive(timer)) {
@@ -238,6 +243,13 @@ final class PendingMessages {
     /** True until the message is settled or removed. */
     boolean holds(Entry entry) {
         return entries.get(entry.sequence) == entry;
+    }
+
+    /** The number of entries above the sequence, except those that were passed over. */
+    long countAfter(long sequence) {
+        return entries.between(sequence + 1, Long.MAX_VALUE).stream()
+                .filter(entry -> !entry.isPassedOver)
+                .count();
     }
 
     /** The entries at or below the sequence, ascending. */

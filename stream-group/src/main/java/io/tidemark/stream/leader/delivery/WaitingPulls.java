@@ -307,6 +307,15 @@ public final class WaitingPulls {
         }
     }
 
+    /** Answers the {@code no_wait} requests that got a message, because {@code max_ack_pending} allows no more. */
+    public void limitReached() {
+        for (PullRequest request : waiting.toArray(new PullRequest[0])) {
+            if (request.noWait && request.planned > 0) {
+                end(request, StatusHeaders.NO_MESSAGES, false);
+            }
+        }
+    }
+
     private void end(PullRequest request, String status, boolean showsPending) {
         waiting.remove(request);
         request.end(status, showsPending);

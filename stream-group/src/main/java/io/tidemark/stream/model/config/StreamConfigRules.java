@@ -170,7 +170,7 @@ public final class StreamConfigRules {
                 permissions,
                 raw.consumerLimits(),
                 ApiLevel.stored(raw.metadata(), StreamFeatureRules.requiredLevel(permissions, raw.features())),
-                raw.features(),
+                StreamFeatureRules.fill(raw),
                 raw.origins(),
                 raw.placement());
     }

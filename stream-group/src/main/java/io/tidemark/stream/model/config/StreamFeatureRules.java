@@ -43,6 +43,28 @@ final class StreamFeatureRules {
                 given.allowAtomic());
     }
 
+    /** Narrows a republish of everything to the transformed subjects; it would form a cycle otherwise. */
+    static StreamFeatures fill(StreamConfig raw) {
+        StreamFeatures given = raw.features();
+        SubjectTransform transform = given.transform();
+        Republish republish = given.republish();
+        if (transform == null
+                || republish == null
+                || !republish.destination().equals(">")
+                || !SubjectMapper.sourceOf(republish.transform()).equals(">")
+                || !raw.subjects().equals(List.of(transform.source()))) {
+            return given;
+        }
+        return new StreamFeatures(
+                given.deleteMarkerTtlNanos(),
+                transform,
+                new Republish(transform.destination(), transform.destination(), republish.headersOnly()),
+                given.allowCounter(),
+                given.allowSchedules(),
+                given.allowBatched(),
+                given.persistMode());
+    }
+
     static Optional<Rejected> pedantic(StreamConfigRequest request) {
         StreamPermissions given = request.raw().permissions();
         boolean hasMarkers = request.raw().features().deleteMarkerTtlNanos() > 0;
@@ -58,7 +80,11 @@ final class StreamFeatureRules {
                         "subject delete marker cannot be set if roll-ups are disabled"))
                 .or(() -> refuseIf(
                         hasSchedules && !given.allowRollup(),
-                        "message scheduling cannot be set if roll-ups are disabled"));
+                        "message scheduling cannot be set if roll-ups are disabled"))
+                .or(() -> fill(request.raw()).equals(request.raw().features())
+                        ? Optional.empty()
+                        : Optional.of(
+                                JetStreamApiError.PEDANTIC.with("implicit republish based on subject transform")));
     }
 
     /**

@@ -52,6 +52,16 @@ public final class SubjectMapper {
     public static Optional<String> problem(SubjectTransform transform) {
         try {
             parse(sourceOf(transform), transform.destination());
+            // Only new transforms are checked for this. Stored ones keep using such a token as a literal.
+            for (String token : transform.destination().split("\\.", -1)) {
+                if (token.length() > 4
+                        && token.startsWith("{{")
+                        && token.endsWith("}}")
+                        && !CALL.matcher(token).matches()) {
+                    throw new Problem("unknown function", token);
+                }
+            }
+
             return Optional.empty();
         } catch (Problem problem) {
             return Optional.of(String.valueOf(problem.getMessage()));

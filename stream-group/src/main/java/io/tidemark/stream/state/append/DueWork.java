@@ -1,6 +1,7 @@
 package io.tidemark.stream.state.append;
 
 import io.tidemark.raft.Position;
+import io.tidemark.storage.Bytes;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.StreamEffect;
@@ -85,7 +86,10 @@ public final class DueWork {
     private void publish(DueTable.Row row, MessageBlock.Builder into, long roomBytes) {
         long sequence = row.sequence();
         StoredMessage schedule = content.blocks.find(batch, sequence);
-        if (schedule != null && !content.pendingDeletes(batch).includes(schedule) && !awaitsZone(row, schedule)) {
+        if (schedule != null
+                && !content.pendingDeletes(batch).includes(schedule)
+                && !isReplaced(schedule)
+                && !awaitsZone(row, schedule)) {
             MessageBlock.Builder one = new MessageBlock.Builder(0);
             long next = Schedules.fire(content, batch, position.timeNanos(), schedule, one);
             if (one.count() > 0 && (long) into.size() + one.size() > roomBytes) {
@@ -97,6 +101,16 @@ public final class DueWork {
                 content.due.add(batch, next, sequence, DueTable.Kind.PUBLISH);
             }
         }
+    }
+
+    /** A later message on the subject cancels the schedule, unless another schedule has published that message. */
+    private boolean isReplaced(StoredMessage schedule) {
+        StoredMessage last = content.appliesAtLeast(ApplyVersion.FORMAT_7)
+                ? content.last(batch, Bytes.utf8(schedule.subject()))
+                : null;
+        return last != null
+                && last.sequence() > schedule.sequence()
+                && PublishHeaders.scan(last.headers()).scheduler == null;
     }
 
     /** Postpones a schedule until an entry carries its time zone. Returns true if postponed. */

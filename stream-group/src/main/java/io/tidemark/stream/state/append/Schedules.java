@@ -40,7 +40,9 @@ final class Schedules {
         if (headers.scheduler == null && headers.scheduleNext == null) {
             return null;
         }
-        if (headers.scheduler == null || !PURGE.equals(headers.scheduleNext)) {
+        if (headers.scheduler == null
+                || !PURGE.equals(headers.scheduleNext)
+                || (content.appliesAtLeast(ApplyVersion.FORMAT_7) && !Subject.isLiteral(headers.scheduler))) {
             return JetStreamApiError.MESSAGE_SCHEDULER_INVALID.rejected();
         }
         if (!config.features().allowSchedules()) {
