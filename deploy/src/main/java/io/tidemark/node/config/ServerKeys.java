@@ -235,7 +235,7 @@ final class ServerKeys {
                                     WebSocketKeys.block().read(value, draft.webSocket);
                                 }),
                         used(
-                                "operator/operators/root/roots/root_operator/root_operators",
+                                "operator/operators/root_operator/root_operators",
                                 "",
                                 "Trusted operators, each given as a JWT or as the path of a JWT file."
                                         + " Enables operator mode.",

@@ -81,6 +81,13 @@ class NodeConfigTest {
     }
 
     @Test
+    void aVariableMayBeCalledRoot() throws IOException {
+        NodeConfig config = read("root: \"/no-such-directory\"\njetstream { store_dir: $root }");
+
+        assertThat(config.jetStream().storeDirectory()).isEqualTo(Path.of("/no-such-directory/jetstream"));
+    }
+
+    @Test
     void theDefaultsMatchNatsServer() {
         NodeConfig config = NodeConfig.read(CommandLine.parse(), Map.of(), NodeConfig.Defaults.ORIGINAL);
 
