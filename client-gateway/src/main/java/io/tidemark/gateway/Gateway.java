@@ -217,12 +217,14 @@ public final class Gateway implements AutoCloseable {
 
     /**
      * Sends clients the addresses at which they can connect, this node's own first. The lists are empty if there is no
-     * other node.
+     * other node. A client gets an INFO only if the list for its listener has changed.
      */
     public void connectUrls(List<String> urls, List<String> webSocketUrls) {
+        boolean areUrlsNew = !urls.equals(sessions.info().cluster().connectUrls());
+        boolean areWebSocketUrlsNew = !webSocketUrls.equals(sessions.webSocketUrls());
         sessions.webSocketUrls(webSocketUrls);
         sessions.changeInfo(info -> info.in(info.cluster().withUrls(urls)));
-        sessions.announceInfo();
+        sessions.announceInfo(type -> type == ConnectionType.WEBSOCKET ? areWebSocketUrlsNew : areUrlsNew);
     }
 
     /** Sets the listener addresses that INFO advertises to new clients. */
@@ -244,7 +246,7 @@ public final class Gateway implements AutoCloseable {
         sessions.webSocketUrls(otherWebSocketUrls);
         sessions.changeInfo(info -> info.in(
                 new ServerInfo.Cluster(config.clusterName(), config.domain(), otherUrls, config.jetStream(), true)));
-        sessions.announceInfo();
+        sessions.announceInfo(type -> true);
         listener.drain(grace.toMillis(), duration.minus(grace).toMillis());
     }
 

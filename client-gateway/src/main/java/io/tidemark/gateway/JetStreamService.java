@@ -38,6 +38,9 @@ final class JetStreamService implements InternalService {
     @Override
     public boolean offer(Request request) {
         Requester requester = request.requester();
+        if (request.subject().startsWith("$JS.API.") && usesImportedApiOnly(requester.account())) {
+            return false;
+        }
         ApiLoop loop = loops.get(requester.loop());
         if (loop == null) {
             loop = loops.computeIfAbsent(requester.loop(), this::newLoop);
@@ -50,6 +53,18 @@ final class JetStreamService implements InternalService {
                 request.payload(),
                 new Client(requester, gateway.sessions()));
         return api.handle(apiRequest, loop) == Handling.HANDLED;
+    }
+
+    /**
+     * An account without JetStream that imports the account info gets no responders for the subjects that it doesn't
+     * import. Client libraries go on after that, but not after an error.
+     */
+    private boolean usesImportedApiOnly(String account) {
+        return api.isDisabledFor(account)
+                && !gateway.router()
+                        .destination(account, "$JS.API.INFO")
+                        .account()
+                        .equals(account);
     }
 
     private String withoutDomain(String subject) {

@@ -21,12 +21,18 @@ final class Client implements Closeable {
     private final String inbox = "_T" + LAST_INBOX.incrementAndGet();
 
     Client(Node node) {
+        this(node, "");
+    }
+
+    /** @param user also the password; empty for none */
+    Client(Node node, String user) {
+        String login = user.isEmpty() ? "" : ",\"user\":\"" + user + "\",\"pass\":\"" + user + "\"";
         try {
             socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort());
             socket.setSoTimeout(TIMEOUT_MILLIS);
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
-            send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"protocol\":1}\r\nSUB " + inbox
-                    + ".* 1\r\n");
+            send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"protocol\":1" + login
+                    + "}\r\nSUB " + inbox + ".* 1\r\n");
             flush();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,12 +38,17 @@ class JetStreamSemanticsTest {
             jetstream { domain: hub }
             no_auth_user: app
             accounts {
-              SHOP { jetstream: enabled, exports: [{ service: "$JS.API.*.*.*.*" }] }
+              SHOP {
+                    jetstream: enabled, users: [{ user: shop, password: shop }]
+                    exports: [{ service: "$JS.API.*.*.*.*" }, { service: "$JS.API.INFO" }, { service: "TILL.>", response: stream }]
+                  }
+                  GUEST { users: [{ user: guest, password: guest }], imports: [{ service: { account: SHOP, subject: "$JS.API.INFO" } }] }
               APP {
                 jetstream: enabled, users: [{ user: app, password: "" }]
                 imports: [
                   { service: { account: SHOP, subject: "$JS.API.*.*.X.Y" }, to: "ask.$2.$1" }
                   { service: { account: SHOP, subject: "$JS.API.CONSUMER.INFO.OWN.c" } }
+                      { service: { account: SHOP, subject: "TILL.>" } }
                 ]
               }
             }
@@ -198,6 +205,7 @@ class JetStreamSemanticsTest {
         client.request("EDGE.a", "x");
 
         assertThat(api("STREAM.MSG.DELETE.EDGE", "{'seq':2}")).contains("10043");
+        assertThat(api("STREAM.MSG.DELETE.EDGE", "{'seq':0}")).contains("10043");
         assertThat(api("DIRECT.GET.EDGE", "{'multi_last':['EDGE.a'],'up_to_time':'1970-01-01T00:00:00Z'}"))
                 .contains("404");
         assertThat(api("STREAM.DELETE.EDGE", "{ }")).contains("\"success\":true");
@@ -212,6 +220,182 @@ class JetStreamSemanticsTest {
         assertThat(client.request("$JS.hub.API.CONSUMER.INFO.OWN.c", ""))
                 .as("SHOP has no such stream")
                 .contains("10059");
+    }
+
+    @Test
+    void aMessageThatReachedMaxDeliverIsNotShownAsAcked() {
+        stream("SPENT", ",'retention':'interest'");
+        consumer("SPENT", "'ack_policy':'explicit','max_deliver':1,'ack_wait':100000000");
+        client.request("SPENT.a", "x");
+        next("SPENT");
+
+        String info =
+                Nodes.ask(client, "$JS.API.CONSUMER.INFO.SPENT.c", "", each -> each.contains("\"num_ack_pending\":0"));
+
+        assertThat(info).contains("\"ack_floor\":{\"consumer_seq\":0,\"stream_seq\":0");
+    }
+
+    @Test
+    void aResetChoosesTheLastMessageOfEachSubjectAgain() {
+        stream("LAST", "");
+        "aabbcc".chars().forEach(token -> client.request("LAST." + (char) token, "x"));
+        consumer("LAST", "'ack_policy':'explicit','deliver_policy':'last_per_subject','filter_subject':'LAST.*'");
+        client.request(next("LAST"), "+ACK");
+        client.request("LAST.b", "x");
+
+        api("CONSUMER.RESET.LAST.c", "");
+
+        assertThat(List.of(next("LAST"), next("LAST")))
+                .extracting(ack -> ack.split("\\.")[5])
+                .containsExactly("6", "7");
+    }
+
+    @Test
+    void aRollupThatNobodyReadsRemovesTheOlderMessages() {
+        stream("ROLL", ",'retention':'interest','allow_rollup_hdrs':true");
+        consumer("ROLL", "'ack_policy':'explicit','filter_subject':'ROLL.work'");
+        client.request("ROLL.work", "old");
+
+        client.send(withHeaders("ROLL.reset", "Nats-Rollup: all"));
+        client.flush();
+
+        assertThat(api("STREAM.INFO.ROLL", "")).contains("\"messages\":0,", "\"last_seq\":2,");
+    }
+
+    @Test
+    void aPurgeLeavesNoGapInTheConsumerSequence() {
+        for (int round = 0; round < 4; round++) {
+            String name = "GAP" + round;
+            stream(name, "");
+            IntStream.range(0, 300).forEach(i -> client.publish(name + ".a", "x"));
+            consumer(name, "'ack_policy':'explicit'");
+            IntStream.range(0, 100).forEach(i -> next(name));
+
+            api("STREAM.PURGE." + name, "");
+            client.request(name + ".a", "after");
+
+            assertThat(next(name)).contains(".c.1.301.101.");
+        }
+    }
+
+    @Test
+    void aFilteredConsumersPositionPassesWhatCannotCome() {
+        stream("PASS", "");
+        "abcabc".chars().forEach(token -> client.request("PASS." + (char) token, "x"));
+        consumer(
+                "PASS",
+                "'ack_policy':'explicit','filter_subject':'PASS.b','deliver_policy':'by_start_time','opt_start_time':'2020-01-01T00:00:00Z'");
+        assertThat(api("CONSUMER.INFO.PASS.c", "")).contains("\"delivered\":{\"consumer_seq\":0,\"stream_seq\":1");
+
+        api("STREAM.PURGE.PASS", "{'filter':'PASS.b'}");
+
+        assertThat(api("CONSUMER.INFO.PASS.c", "")).contains("\"delivered\":{\"consumer_seq\":0,\"stream_seq\":6");
+    }
+
+    @Test
+    void aBatchsRequiredApiLevelIsCheckedAndNotStored() {
+        stream("LEVEL", ",'allow_atomic':true,'allow_batched':true");
+        client.subscribe("level.>");
+
+        client.send(withHeaders(
+                        "LEVEL.a",
+                        "Nats-Batch-Id: b",
+                        "Nats-Required-Api-Level: 2",
+                        "Nats-Batch-Sequence: 1",
+                        "Nats-Batch-Commit: 1")
+                + withHeaders("LEVEL.a level.b.10.fail.1.2.$FI", "Nats-Required-Api-Level: 4")
+                + withHeaders("LEVEL.a level.c.10.fail.1.2.$FI", "Nats-Required-Api-Level: 99"));
+
+        client.find("10185");
+        client.flush();
+        assertThat(storedHeaders("LEVEL", 1))
+                .contains("Nats-Batch-Id", "Nats-Batch-Commit")
+                .doesNotContain("Level");
+        assertThat(storedHeaders("LEVEL", 2)).isEmpty();
+        assertThat(api("STREAM.INFO.LEVEL", "")).contains("\"messages\":2,");
+    }
+
+    @Test
+    void aMirrorThatAllowsTtlsLaterRemovesTheExpiredMessages() {
+        stream("KEYS", ",'allow_msg_ttl':true");
+        String mirror = "{'name':'COPY','mirror':{'name':'KEYS'}";
+        api("STREAM.CREATE.COPY", mirror + "}");
+        client.send(withHeaders("KEYS.kept", "Nats-TTL: 1h") + withHeaders("KEYS.session", "Nats-TTL: 3s"));
+        awaitMessages("COPY", 2);
+
+        api("STREAM.UPDATE.COPY", mirror + ",'allow_msg_ttl':true}");
+
+        awaitMessages("COPY", 1);
+        assertThat(api("STREAM.MSG.GET.COPY", "{'seq':1}")).contains("KEYS.kept");
+    }
+
+    @Test
+    void aStreamAndItsMirrorCannotBothBeSources() {
+        stream("ORIGIN", "");
+        api("STREAM.CREATE.MIRROR", "{'name':'MIRROR','mirror':{'name':'ORIGIN'}}");
+
+        assertThat(api("STREAM.CREATE.BOTH", "{'name':'BOTH','sources':[{'name':'ORIGIN'},{'name':'MIRROR'}]}"))
+                .contains("detected cycle");
+    }
+
+    @Test
+    void aRequestSeesWhatItsConnectionHasFlushed() {
+        stream("FLUSH", "");
+
+        for (int count = 1; count <= 50; count++) {
+            client.publish("FLUSH.a", "x");
+            client.flush();
+
+            assertThat(api("STREAM.INFO.FLUSH", "")).contains("\"messages\":" + count + ",");
+        }
+    }
+
+    @Test
+    void eachPingGetsItsPongWhileMessagesAreInFlight() {
+        stream("PINGS", "");
+
+        client.send("PUB PINGS.a 0\r\n\r\nPING\r\nPING\r\n".repeat(10));
+        IntStream.range(0, 20).forEach(i -> client.find("PONG"));
+
+        assertThat(api("STREAM.INFO.PINGS", "")).contains("\"messages\":10,");
+    }
+
+    @Test
+    void aFastBatchKeepsItsOrderCheckThroughAnImport() {
+        try (Client shop = new Client(node, "shop")) {
+            shop.request(
+                    "$JS.API.STREAM.CREATE.TILL",
+                    "{\"name\":\"TILL\",\"subjects\":[\"TILL.>\"],\"allow_batched\":true}");
+            client.subscribe("till.>");
+
+            List.of("1.0", "2.1", "4.1", "5.2")
+                    .forEach(step -> client.send("PUB TILL.a till.b.10.fail." + step + ".$FI 0\r\n\r\n"));
+
+            assertThat(client.find("\"gap\"")).contains("\"last_seq\":3", "\"seq\":4");
+            client.flush();
+            assertThat(shop.request("$JS.API.STREAM.INFO.TILL", "")).contains("\"messages\":2,");
+        }
+    }
+
+    @Test
+    void anAccountThatImportsPartOfTheApiGetsNoRespondersForTheRest() {
+        try (Client guest = new Client(node, "guest")) {
+            assertThat(guest.request("$JS.API.INFO", "")).doesNotContain("\"error\"");
+            assertThat(guest.request("$JS.API.CONSUMER.INFO.S.c", "")).isEqualTo("NATS/1.0 503");
+        }
+    }
+
+    /** Pulls one message from the consumer {@code c}, and returns its ack subject. */
+    private String next(String stream) {
+        client.send("SUB next.* 9\r\nPUB $JS.API.CONSUMER.MSG.NEXT." + stream + ".c next.one 0\r\n\r\n");
+        return client.find("$JS.ACK.").split(" ")[3];
+    }
+
+    private String storedHeaders(String stream, long sequence) {
+        byte[] answer =
+                api("STREAM.MSG.GET." + stream, "{'seq':" + sequence + "}").getBytes(StandardCharsets.UTF_8);
+        String encoded = JsonObject.read(answer).orElseThrow().object("message").text("hdrs");
+        return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     }
 
     private String api(String operation, String body) {

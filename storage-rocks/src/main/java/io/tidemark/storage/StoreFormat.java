@@ -22,14 +22,16 @@ import java.util.Properties;
  * 7  the meta group records which groups were seeded; entries have more header fields and carry time zone rules
  *    replicas store a running checksum, and the scrub stores its progress
  *    the meta group records lost nodes and recoveries; a directory may hold a fence
+ * 8  a large command is split over several entries, whose fragments are rows until the last one is applied
+ *    the meta group stores stream templates; a stream may have a hash chain, a TTL scan, or be closed
  * </pre>
  */
 public final class StoreFormat {
     /** The format that this build writes. */
-    public static final int CURRENT = 7;
+    public static final int CURRENT = 8;
 
     /** The oldest format whose builds can read this build's output. */
-    private static final int LOWEST_READER = 7;
+    private static final int LOWEST_READER = 8;
 
     private static final String FILE = "format";
 

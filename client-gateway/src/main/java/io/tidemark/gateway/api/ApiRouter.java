@@ -45,7 +45,7 @@ public final class ApiRouter {
 
     private static final String API_PREFIX = "$JS.API.";
     private static final String FLOW_CONTROL_PREFIX = "$JS.FC.";
-    private static final String REQUIRED_LEVEL = "Nats-Required-Api-Level";
+
     private static final int LONGEST_VERB = 3;
     private static final AccountLimits NO_LIMITS = AccountLimits.unlimited("");
 
@@ -105,6 +105,11 @@ public final class ApiRouter {
     /** The publisher of API advisories. Stream leaders also report their events through it. */
     public Advisories advisories() {
         return advisories;
+    }
+
+    /** Whether the account may use no part of the API: it has no JetStream, and isn't the system account. */
+    public boolean isDisabledFor(String account) {
+        return !services.accounts().isEnabled(account) && !services.accounts().isSystem(account);
     }
 
     /** The request counters, for monitoring. */
@@ -251,7 +256,7 @@ public final class ApiRouter {
     }
 
     private Handling api(ApiRequest request, List<String> tokens, FrameOperations frames) {
-        String levelHeader = HeaderBlock.value(request.headers(), REQUIRED_LEVEL);
+        String levelHeader = HeaderBlock.value(request.headers(), ApiLevel.REQUIRED_HEADER);
         boolean isLevelTooHigh = levelHeader != null && isLevelTooHigh(levelHeader);
         if (tokens.size() == 5 && startsWith(tokens, "CONSUMER", "MSG", "NEXT")) {
             return services.accounts().isEnabled(request.account())

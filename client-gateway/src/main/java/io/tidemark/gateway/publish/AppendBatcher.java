@@ -12,7 +12,9 @@ import io.tidemark.stream.StreamClient;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.message.HeaderBlock;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,12 +81,19 @@ public final class AppendBatcher {
      * @return false if the publisher should pause: see {@link #whenRoom}
      */
     public boolean append(StreamTarget stream, RouteCache account, Message message) {
-        if (FastBatches.isOne(message.reply())
-                && !stream.noAck()
-                && !acks.fastBatches().take(stream, account, message.reply(), tasks.nanoTime())) {
-            return true;
-        }
         Bytes headers = message.headers().isEmpty() ? Bytes.EMPTY : NatsHeaders.withoutStatus(message.headers());
+        if (FastBatches.isOne(message.reply()) && !stream.noAck()) {
+            String level = HeaderBlock.value(headers, ApiLevel.REQUIRED_HEADER);
+            if (level != null && !ApiLevel.isOffered(level)) {
+                acks.fastBatches().abandon(stream, message.reply());
+                acks.refused(account, message.reply(), stream.name(), JetStreamApiError.REQUIRED_API_LEVEL.rejected());
+                return true;
+            }
+            if (!acks.fastBatches().take(stream, account, message.reply(), tasks.nanoTime())) {
+                return true;
+            }
+            headers = level == null ? headers : HeaderBlock.remove(headers, ApiLevel.REQUIRED_HEADER);
+        }
         return append(stream, account, new Appended(message.subject(), message.reply(), headers, message.payload(), 0));
     }
 
@@ -122,6 +131,12 @@ public final class AppendBatcher {
      */
     public void whenRoom(StreamTarget stream, Runnable resume) {
         appender(stream.number()).whenRoom(resume);
+    }
+
+    /** Completes, on the loop, once the stream has answered the messages that were added so far. */
+    public CompletableFuture<?> answered(int stream) {
+        StreamAppender appender = appenders.get(stream);
+        return appender == null ? CompletableFuture.completedFuture(null) : appender.answered();
     }
 
     /** Sends the messages added so far. */

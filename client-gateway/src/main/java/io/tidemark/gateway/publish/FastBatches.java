@@ -1,5 +1,6 @@
 package io.tidemark.gateway.publish;
 
+import io.tidemark.gateway.subject.FastBatchReply;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The reply subject: {@code <inbox>.<batch id>.<flow>.<ok|fail>.<sequence>.<operation>.$FI}.
  */
 final class FastBatches {
-    private static final String SUFFIX = ".$FI";
+
     private static final int MAX_ID_LENGTH = 64;
     private static final int MAX_BATCHES = 1000;
     private static final long MAX_INTERVAL = 500;
@@ -85,7 +86,7 @@ final class FastBatches {
 
     /** Whether the reply subject belongs to a fast batch. */
     static boolean isOne(String reply) {
-        return reply.endsWith(SUFFIX);
+        return FastBatchReply.isOne(reply);
     }
 
     /** Registers a published message. Returns false if it must not be stored. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,12 @@ final class FrameSender {
     /** The number of frames that aren't answered yet. */
     int inFlight() {
         return sent.size() + waiting.size();
+    }
+
+    /** Completes once the newest frame is answered, and the publishers have got their acks. */
+    CompletableFuture<?> answered() {
+        OutgoingFrame last = waiting.isEmpty() ? sent.peekLast() : waiting.getLast();
+        return last == null ? CompletableFuture.completedFuture(null) : last.whenAnswered();
     }
 
     /** The total size of the unanswered frames. */
@@ -247,7 +254,7 @@ final class FrameSender {
     }
 
     private void remove(OutgoingFrame frame) {
-        frame.answered = true;
+        frame.answeredOn(tasks);
         heldBytes -= frame.bytes;
         if (!sent.remove(frame)) {
             waiting.remove(frame);

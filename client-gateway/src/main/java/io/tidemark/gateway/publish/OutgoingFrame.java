@@ -2,6 +2,7 @@ package io.tidemark.gateway.publish;
 
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A frame from when it is sealed until it is answered. Owned by the event loop. */
@@ -19,11 +20,30 @@ final class OutgoingFrame {
 
     boolean answered;
 
+    /** Null unless a client's flush waits for the frame. */
+    private @Nullable CompletableFuture<Void> awaited;
+
     OutgoingFrame(FrameOperation operation, FrameAnswer answer, int bytes, long sealedAtNanos) {
         this.operation = operation;
         this.answer = answer;
         this.bytes = bytes;
         this.sealedAtNanos = sealedAtNanos;
+    }
+
+    CompletableFuture<Void> whenAnswered() {
+        if (awaited == null) {
+            awaited = new CompletableFuture<>();
+        }
+        return awaited;
+    }
+
+    /** Marks the frame as answered. Waiting flushes continue in a later task, after the acks are written. */
+    void answeredOn(LoopTasks tasks) {
+        answered = true;
+        CompletableFuture<Void> waiting = awaited;
+        if (waiting != null) {
+            tasks.execute(() -> waiting.complete(null));
+        }
     }
 
     /** See {@link FrameChains}. */

@@ -7,6 +7,7 @@ import io.tidemark.stream.model.message.MessageBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +116,14 @@ final class StreamAppender {
         if (answer != null && sender.inFlight() < EAGER_FRAMES && (answer.chains.isEmpty() || !sender.awaitsChains())) {
             seal();
         }
+    }
+
+    /** Sends the open frame. Completes once the stream has answered it and all earlier ones. */
+    CompletableFuture<?> answered() {
+        if (open != null) {
+            seal();
+        }
+        return sender.answered();
     }
 
     /** Sends the operation after the messages added so far. */

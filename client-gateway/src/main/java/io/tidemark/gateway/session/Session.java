@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
@@ -13,6 +14,7 @@ import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.SessionInfo;
 import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.ResponsePermissions;
+import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.session.loop.ProtocolTrace;
 import io.tidemark.gateway.session.loop.ReadGate;
@@ -73,6 +75,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private final ReadGate gate;
     private final SessionSubscriptions subscriptions;
     final SessionPublisher publishing;
+    private final FlushBarrier flushes;
     final Login login;
 
     private final SessionStats stats = new SessionStats();
@@ -111,7 +114,8 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         pings = new PingTimer(loop.eventLoop(), setup, writer::ping, () -> fail("Stale Connection", CloseReason.STALE));
         gate = new ReadGate(channel, loop, stats);
         subscriptions = new SessionSubscriptions(this, client, writer, setup, loop, output);
-        publishing = new SessionPublisher(id, this, client, writer, gate, loop, setup.router());
+        flushes = new FlushBarrier(loop, this::pong);
+        publishing = new SessionPublisher(id, this, client, writer, gate, flushes, loop, setup.router());
         login = new Login(this, admission, client, loop, setup);
         description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
     }
@@ -130,8 +134,12 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         return channel;
     }
 
+    ConnectionType type() {
+        return admission.type();
+    }
+
     boolean usesListener(ListenerConfig listener) {
-        return admission.type() == listener.type();
+        return type() == listener.type();
     }
 
     SessionStats stats() {
@@ -355,7 +363,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
             stats.in(publish.headers().size() + publish.payload().size());
             publishing.publish(publish);
         } else if (op instanceof ClientOp.Ping) {
-            ping();
+            flushes.ping();
         } else if (op instanceof ClientOp.Subscribe subscribe) {
             subscriptions.subscribe(subscribe);
             onSubscribed();
@@ -383,7 +391,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
      * Answers a PING. A client that receives this PONG has also received everything that another client published
      * before its own PONG, because those messages were written to this output first.
      */
-    private void ping() {
+    private void pong() {
         writer.pong();
         if (login.isAuthenticated() && !toldConnectInfo && client.options().protocol() >= 1) {
             toldConnectInfo = true;

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.session.loop.ReadGate;
 import io.tidemark.gateway.subject.Publisher;
@@ -30,6 +31,7 @@ final class SessionPublisher implements Publisher {
     private final ClientState client;
     private final ProtocolWriter writer;
     private final ReadGate gate;
+    private final FlushBarrier flushes;
     private final GatewayLoop loop;
     private final SubjectRouter router;
 
@@ -43,6 +45,7 @@ final class SessionPublisher implements Publisher {
             ClientState client,
             ProtocolWriter writer,
             ReadGate gate,
+            FlushBarrier flushes,
             GatewayLoop loop,
             SubjectRouter router) {
         this.id = id;
@@ -50,6 +53,7 @@ final class SessionPublisher implements Publisher {
         this.client = client;
         this.writer = writer;
         this.gate = gate;
+        this.flushes = flushes;
         this.loop = loop;
         this.router = router;
     }
@@ -123,6 +127,7 @@ final class SessionPublisher implements Publisher {
 
     @Override
     public void store(RouteCache account, List<StreamTarget> streams, Message message) {
+        flushes.published(streams);
         if (!loop.append(streams, account, message, gate.opening())) {
             gate.hold();
         }

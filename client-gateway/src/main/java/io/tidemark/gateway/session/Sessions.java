@@ -1,5 +1,6 @@
 package io.tidemark.gateway.session;
 
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.LeafInfo;
@@ -21,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -76,9 +78,9 @@ public final class Sessions {
         webSocketUrls = List.copyOf(urls);
     }
 
-    /** Sends the current INFO to the clients that support asynchronous INFO. */
-    public void announceInfo() {
-        open.values().forEach(Session::announceInfo);
+    /** Sends the current INFO to the clients of these listeners that support asynchronous INFO. */
+    public void announceInfo(Predicate<ConnectionType> listeners) {
+        open.values().stream().filter(session -> listeners.test(session.type())).forEach(Session::announceInfo);
     }
 
     /** The connection counts by account. */

@@ -44,6 +44,9 @@ final class ImportReplies implements Receiver.Forwarding {
     /** The keys of {@link #pending} by requesting account, oldest first. */
     private final Map<String, Set<String>> askers = new HashMap<>();
 
+    /** The keys of {@link #pending} that belong to batches with flow control. A batch's messages share one entry. */
+    private final Map<Requester, String> batches = new HashMap<>();
+
     private final Set<String> accounts = new HashSet<>();
     private long saidAtNanos;
 
@@ -53,7 +56,10 @@ final class ImportReplies implements Receiver.Forwarding {
         saidAtNanos = nanoTime.getAsLong() - SAY_NANOS;
     }
 
-    private record Pending(String account, String exporter, String reply, Answers answers, long untilNanos) {}
+    /** @param reply for a batch with flow control, only the inbox: see {@link FastBatchReply} */
+    private record Requester(String account, String exporter, String reply, boolean isBatch) {}
+
+    private record Pending(Requester requester, Answers answers, long untilNanos) {}
 
     /** A random token, so that other clients can't guess the reply subjects. */
     private String name() {
@@ -68,7 +74,7 @@ final class ImportReplies implements Receiver.Forwarding {
      */
     synchronized void hear(String account) {
         if (accounts.add(account)) {
-            router.subscribe(account, new Subscription(this, PREFIX + node + ".*", "", account, false));
+            router.subscribe(account, new Subscription(this, PREFIX + node + ".>", "", account, false));
         }
     }
 
@@ -81,17 +87,20 @@ final class ImportReplies implements Receiver.Forwarding {
         if (pending.size() >= MAX_PENDING) {
             makeRoom(now);
         }
-        String key = name();
-        pending.put(
-                key,
-                new Pending(
-                        account,
-                        exporter,
-                        reply,
-                        answers,
-                        now + answers.within().toNanos()));
+        String suffix = FastBatchReply.suffix(reply);
+        Requester requester = new Requester(
+                account, exporter, reply.substring(0, reply.length() - suffix.length()), !suffix.isEmpty());
+        String key = requester.isBatch ? batches.computeIfAbsent(requester, first -> name()) : name();
+        await(key, requester, answers, now);
         askers.computeIfAbsent(account, first -> new LinkedHashSet<>()).add(key);
-        return PREFIX + node + "." + key;
+        return PREFIX + node + "." + key + suffix;
+    }
+
+    /** Starts the request's timeout, and moves its entry to the end of the expiry order. */
+    private void await(String key, Requester requester, Answers answers, long nowNanos) {
+        pending.remove(key);
+        pending.put(
+                key, new Pending(requester, answers, nowNanos + answers.within().toNanos()));
     }
 
     private void makeRoom(long nowNanos) {
@@ -110,7 +119,9 @@ final class ImportReplies implements Receiver.Forwarding {
     }
 
     private void forget(String key) {
-        askers.computeIfPresent(Objects.requireNonNull(pending.remove(key)).account, (account, keys) -> {
+        Requester requester = Objects.requireNonNull(pending.remove(key)).requester;
+        batches.remove(requester);
+        askers.computeIfPresent(requester.account, (account, keys) -> {
             keys.remove(key);
             return keys.isEmpty() ? null : keys;
         });
@@ -120,10 +131,9 @@ final class ImportReplies implements Receiver.Forwarding {
      * The pending request; null unless it was sent to the responding account and hasn't expired. If several responses
      * are allowed, each one restarts the timeout.
      */
-    private synchronized @Nullable Pending find(String subject, String answering) {
-        String key = subject.substring(subject.lastIndexOf('.') + 1);
+    private synchronized @Nullable Pending find(String key, String answering, boolean isBatch) {
         Pending asked = pending.get(key);
-        if (asked == null || !asked.exporter.equals(answering)) {
+        if (asked == null || !asked.requester.exporter.equals(answering) || asked.requester.isBatch != isBatch) {
             return null;
         }
         long now = nanoTime.getAsLong();
@@ -131,30 +141,27 @@ final class ImportReplies implements Receiver.Forwarding {
         if (isLate || !asked.answers.several()) {
             forget(key);
         } else {
-            pending.remove(key); // Move the entry to the end of the expiry order.
-            pending.put(
-                    key,
-                    new Pending(
-                            asked.account,
-                            asked.exporter,
-                            asked.reply,
-                            asked.answers,
-                            now + asked.answers.within().toNanos()));
+            await(key, asked.requester, asked.answers, now);
         }
         return isLate ? null : asked;
     }
 
     @Override
     public boolean deliver(Subscription subscription, String to, Message message) {
-        Pending asked = find(to, subscription.sidText());
+        String rest = to.substring(Math.min(to.length(), PREFIX.length() + node.length() + 1));
+        String suffix = FastBatchReply.suffix(rest);
+        Pending asked =
+                find(rest.substring(0, rest.length() - suffix.length()), subscription.sidText(), !suffix.isEmpty());
         if (asked == null) {
             return false;
         }
+        String account = asked.requester.account;
+        String reply = asked.requester.reply + suffix;
         if (!message.subject().equals(to)) {
             // A consumer delivery keeps its stored subject and its ack subject.
-            return router.deliver(asked.account, asked.reply, null, message);
+            return router.deliver(account, reply, null, message);
         }
-        router.send(asked.account, new Message(asked.reply, "", message.headers(), message.payload()));
+        router.send(account, new Message(reply, "", message.headers(), message.payload()));
         return true;
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.node.monitor.Monitoring.BadQueryException;
 import io.tidemark.node.monitor.Monitoring.Query;
 import io.tidemark.node.process.NodeFacts;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,23 @@ public final class AccountEndpoints {
                 .orElse(AccountOutline.EMPTY);
     }
 
+    /** Adds the services that the system account offers to all accounts, and so imports itself too. */
+    private static AccountOutline withSystemServices(AccountOutline own, String account) {
+        List<AccountOutline.Export> exports = new ArrayList<>(own.exports());
+        for (String subject : List.of("$SYS.REQ.ACCOUNT.*.*", "$SYS.REQ.USER.*.INFO")) {
+            exports.add(new AccountOutline.Export("service", subject, "Stream", false, List.of()));
+        }
+        List<AccountOutline.Import> imports = new ArrayList<>(own.imports());
+        String ofAccount = "$SYS.REQ.ACCOUNT." + account;
+        new TreeMap<>(Map.of(
+                        "$SYS.REQ.ACCOUNT.PING.CONNZ", ofAccount + ".CONNZ",
+                        "$SYS.REQ.ACCOUNT.PING.STATZ", ofAccount + ".STATZ",
+                        "$SYS.REQ.USER.INFO", "$SYS.REQ.USER." + account + ".INFO"))
+                .forEach((local, subject) ->
+                        imports.add(new AccountOutline.Import("service", account, subject, local, true)));
+        return new AccountOutline(exports, imports, own.token());
+    }
+
     private boolean mayStore(String account) {
         return gateway.account(account).filter(known -> known.store() != null).isPresent()
                 || config.get().authorization().jetStreamAccounts().stream()
@@ -97,13 +115,13 @@ public final class AccountEndpoints {
     }
 
     private void detail(Json json, String account, Use use) {
-        AccountOutline outline = outline(account);
+        boolean isSystem = account.equals(config.get().authorization().systemAccount());
+        AccountOutline outline = isSystem ? withSystemServices(outline(account), account) : outline(account);
         AccountOutline.JwtView token = outline.token();
         boolean hasJetStream = config.get().jetStream().enabled() && mayStore(account);
         json.text("account_name", account)
                 .text("update_time", facts.startedAt().toString())
-                .flagIfAny(
-                        "is_system", account.equals(config.get().authorization().systemAccount()))
+                .flagIfAny("is_system", isSystem)
                 .flag("expired", token != null && token.isExpired())
                 .flag("complete", true)
                 .flag("jetstream_enabled", hasJetStream)

@@ -12,7 +12,8 @@ public enum ApplyVersion {
     /** Used for entries that carry no version. */
     UP_TO_FORMAT_5(1),
     FORMAT_6(6),
-    FORMAT_7(7);
+    FORMAT_7(7),
+    FORMAT_8(8);
 
     private static final ApplyVersion[] ALL = values();
 

@@ -32,7 +32,7 @@ final class EntryMapping {
     private static final List<FrameOperation.Erase> ERASE_NUMBERS =
             List.of(FrameOperation.Erase.OVERWRITE, FrameOperation.Erase.UNLINK);
     private static final List<ApplyVersion> RULES_NUMBERS =
-            List.of(ApplyVersion.UP_TO_FORMAT_5, ApplyVersion.FORMAT_6, ApplyVersion.FORMAT_7);
+            List.of(ApplyVersion.UP_TO_FORMAT_5, ApplyVersion.FORMAT_6, ApplyVersion.FORMAT_7, ApplyVersion.FORMAT_8);
     private static final Empty EMPTY = Empty.getDefaultInstance();
 
     private EntryMapping() {}

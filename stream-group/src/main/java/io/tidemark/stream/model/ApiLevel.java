@@ -13,6 +13,9 @@ public final class ApiLevel {
 
     public static final int SERVER_LEVEL = 5;
 
+    /** The header in which a request or a batch names the level that it needs. */
+    public static final String REQUIRED_HEADER = "Nats-Required-Api-Level";
+
     private static final String REQUIRED_LEVEL_KEY = "_nats.req.level";
     private static final String VERSION_KEY = "_nats.ver";
     private static final String LEVEL_KEY = "_nats.level";

@@ -35,10 +35,13 @@ import io.tidemark.stream.model.config.StreamConfig.Storage;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.message.SourceHeader;
+import io.tidemark.stream.model.subject.Subject;
+import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.append.Appender;
 import io.tidemark.stream.state.append.DueWork;
 import io.tidemark.stream.state.append.Expiry;
 import io.tidemark.stream.state.append.PublishValidator;
+import io.tidemark.stream.state.append.TtlScan;
 import io.tidemark.stream.state.content.ConsumerState;
 import io.tidemark.stream.state.content.EntryZones;
 import io.tidemark.stream.state.content.ProgressValidator;
@@ -297,7 +300,13 @@ final class ReplicatedStream {
         if (content.config.permissions().denyPurge()) {
             return new FrameOutcome.Declined(JetStreamApiError.PURGE_FAILED.with("stream purge not permitted"));
         }
-        return new IncrementalRemoval(content, position, batch, effects).purge(purge, Cause.PURGE, content.maxRemoved);
+        FrameOutcome.Purged purged =
+                new IncrementalRemoval(content, position, batch, effects).purge(purge, Cause.PURGE, content.maxRemoved);
+        boolean isValid = purge.filter().isEmpty() || Subject.isValid(purge.filter());
+        if (purged.rest() == null && isValid && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+            content.consumers.purged(position, SubjectFilter.of(purge.filter()), batch);
+        }
+        return purged;
     }
 
     private FrameOutcome delete(
@@ -311,16 +320,18 @@ final class ReplicatedStream {
         long sequence = delete.sequence();
         if (sequence > content.totals.lastSequence) {
             return content.config.storage() == Storage.MEMORY && content.appliesAtLeast(ApplyVersion.FORMAT_7)
-                    ? new FrameOutcome.Declined(JetStreamApiError.SEQUENCE_NOT_FOUND.with(Long.toString(sequence)))
+                    ? notFound(sequence)
                     : declined("stream store EOF");
         }
         if (sequence < content.totals.firstSequence) {
-            return declined("no message found");
+            return content.config.storage() == Storage.MEMORY && content.appliesAtLeast(ApplyVersion.FORMAT_8)
+                    ? notFound(sequence)
+                    : declined("no message found");
         }
         Removal removal = new Removal(content, position, batch, effects);
         BlockInfo info = content.blocks.holding(batch, sequence);
         if (info == null || !removal.mark(info, sequence)) {
-            return new FrameOutcome.Declined(JetStreamApiError.SEQUENCE_NOT_FOUND.with(Long.toString(sequence)));
+            return notFound(sequence);
         }
         removal.commit(Cause.DELETE);
         if (delete.erase() == FrameOperation.Erase.OVERWRITE) {
@@ -328,6 +339,10 @@ final class ReplicatedStream {
             content.totals.write(batch, stream);
         }
         return new FrameOutcome.Deleted();
+    }
+
+    private static FrameOutcome notFound(long sequence) {
+        return new FrameOutcome.Declined(JetStreamApiError.SEQUENCE_NOT_FOUND.with(Long.toString(sequence)));
     }
 
     private static FrameOutcome declined(String why) {
@@ -386,6 +401,11 @@ final class ReplicatedStream {
         content.totals.write(batch, stream);
         writeConfig(command, batch, effects);
         shrink(position, before, batch, effects);
+        boolean allowsTtlNow = command.config().permissions().allowMessageTtl()
+                && !before.permissions().allowMessageTtl();
+        if (allowsTtlNow && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+            new TtlScan(content, batch, effects).begin();
+        }
         return new StreamReply.Done();
     }
 
@@ -495,6 +515,9 @@ final class ReplicatedStream {
             expire(position, expireAtNanos, limit, batch, effects);
         }
         new IncrementalRemoval(content, position, batch, effects).proceed(limit);
+        if (content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+            new TtlScan(content, batch, effects).proceed(limit);
+        }
         new DueWork(content, position, batch, effects)
                 .run(limit, content.appliesAtLeast(ApplyVersion.FORMAT_7) ? command.roomBytes() : Long.MAX_VALUE);
         new PrefixTruncation(content, position, batch, effects).beyondLimits();

@@ -42,7 +42,7 @@ final class ReferenceConsumer {
         this.config = config;
         long first = switch (config.start().policy()) {
             case NEW -> stream.lastSequence + 1;
-            case LAST -> Math.max(1, lastMatching());
+            case LAST -> Math.max(firstThere(), lastMatching());
             case BY_START_SEQUENCE -> Math.max(firstThere(), config.start().sequence());
             default -> firstThere();
         };
@@ -231,7 +231,7 @@ final class ReferenceConsumer {
     }
 
     void reset(long sequence) {
-        long first = sequence == 0 ? floorStream + 1 : sequence;
+        long first = sequence != 0 ? sequence : 1 + (pending.isEmpty() ? deliveredStream : floorStream);
         pending.clear();
         givenUp.clear();
         line.clear();
@@ -250,8 +250,15 @@ final class ReferenceConsumer {
         }
         drop(lost);
         boolean isBeginning = how == Removal.PURGE && (gone.isEmpty() || gone.get(gone.size() - 1) < firstThere());
-        if (isBeginning && pending.isEmpty() && deliveredStream < firstThere() - 1) {
-            deliveredStream = firstThere() - 1;
+        if (isBeginning) {
+            skipTo(firstThere());
+        }
+    }
+
+    /** A purge moves a consumer that awaits no ack to the first message that it may still get. */
+    void skipTo(long sequence) {
+        if (pending.isEmpty() && deliveredStream < sequence - 1) {
+            deliveredStream = sequence - 1;
             floorStream = deliveredStream;
             floorConsumer = deliveredConsumer;
         }
@@ -337,7 +344,7 @@ final class ReferenceConsumer {
             if (again != null && config.maxDeliver() > 0 && again.count >= config.maxDeliver()) {
                 stream.advisories.add("max_deliver " + again.sequence + " x" + again.count);
                 givenUp.add(again.sequence);
-                drop(List.of(again.sequence));
+                line.remove(pending.remove(again.sequence));
             } else if (again != null) {
                 line.remove(0);
                 deliver(again);

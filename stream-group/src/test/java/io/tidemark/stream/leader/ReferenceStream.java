@@ -180,11 +180,12 @@ final class ReferenceStream {
         if (!draft.id.isEmpty()) {
             ids.put(draft.id, new Seen(sequence, nowNanos));
         }
-        if (!isWanted(draft.subject)) {
-            return;
-        }
+
         long end = draft.ttlSeconds > 0 ? nowNanos + ttlNanos(draft) : NEVER;
-        put(new Message(sequence, nowNanos, draft.subject, end, draft.ttlSeconds < 0 ? Kind.AGELESS : Kind.ORDINARY));
+        if (isWanted(draft.subject)) {
+            put(new Message(
+                    sequence, nowNanos, draft.subject, end, draft.ttlSeconds < 0 ? Kind.AGELESS : Kind.ORDINARY));
+        }
         if (draft.rollup.equals("all")) {
             remove(each -> each.sequence < sequence, Removal.ROLL_UP);
         } else if (draft.rollup.equals("sub")) {
@@ -253,8 +254,13 @@ final class ReferenceStream {
             lastSequence = before - 1;
         }
         remove(each -> gone.contains(each.sequence), Removal.PURGE);
-        if (skips && gone.isEmpty()) {
-            consumers.values().forEach(consumer -> consumer.removed(gone, Removal.PURGE));
+        Message firstLeft = next(1, each -> matching.matches(each.subject));
+        for (ReferenceConsumer consumer : consumers.values()) {
+            if (filter.isEmpty()
+                    || !consumer.filter().isAll()
+                            && consumer.filter().subjects().stream().allMatch(matching::covers)) {
+                consumer.skipTo(firstLeft == null ? lastSequence + 1 : firstLeft.sequence);
+            }
         }
         return gone.size();
     }

@@ -86,7 +86,9 @@ final class SettlingTest {
         assertThat(stream.taken()).containsExactly("inbox: s.a#1 x1", "inbox: s.a#1 x2");
         assertThat(stream.advisories).containsExactly("max_deliver 1 x2");
         assertThat(stream.status("c").numAckPending()).isZero();
-        assertThat(stream.status("c").floorStreamSequence()).isEqualTo(1);
+        assertThat(stream.status("c").floorStreamSequence())
+                .as("nobody has acked it")
+                .isZero();
     }
 
     @Test

@@ -86,6 +86,11 @@ public final class GatewayLoop implements LoopTasks {
         return appends.submit(stream, operation);
     }
 
+    /** Completes, on this loop, once the stream has answered the messages that were appended so far. */
+    CompletableFuture<?> answered(int stream) {
+        return batcher == null ? CompletableFuture.completedFuture(null) : batcher.answered(stream);
+    }
+
     /**
      * Appends the message to each of the streams. If one is full, {@code resume} is called when it has room again.
      *

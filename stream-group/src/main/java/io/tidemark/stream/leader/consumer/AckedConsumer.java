@@ -93,7 +93,7 @@ final class AckedConsumer extends ConsumerService {
         deliveredStream = snapshot.position().deliveredStream();
         resets = snapshot.position().resets();
         prepared.retain(sequence -> isPrepared(pending.find(sequence)));
-        if (prepared.isEmpty()) {
+        if (prepared.size() == 0) {
             prepared.reset(deliveredStream, consumerSequence);
         }
         seek(deliveredStream + 1, view);
@@ -146,12 +146,15 @@ final class AckedConsumer extends ConsumerService {
     @Override
     boolean removed(Cause cause, List<SequenceRange> ranges) {
         super.removed(cause, ranges);
+        boolean isDiscarded = cause == Cause.LIMITS || cause == Cause.AGE;
+        if (!isDiscarded && cause != Cause.ACKED && ranges.stream().anyMatch(this::mayBePrefetched)) {
+            prepared.gap();
+        }
         prepared.removed(ranges);
         if (pending.size() == 0) {
             return false;
         }
         boolean wasFull = isFull();
-        boolean isDiscarded = cause == Cause.LIMITS || cause == Cause.AGE;
         for (SequenceRange range : ranges) {
             if (isDiscarded) {
                 pending.discardRange(range.first(), range.last());
@@ -159,9 +162,13 @@ final class AckedConsumer extends ConsumerService {
                 pending.removeRange(range.first(), range.last());
             }
         }
-        boolean goesOn = wasFull || pending.nextDue() != null;
+        boolean goesOn = wasFull || pending.nextDue() != null || prepared.hasGap();
         hasMore |= goesOn;
         return goesOn;
+    }
+
+    private boolean mayBePrefetched(SequenceRange range) {
+        return prepared.size() > 0 && range.last() > prepared.givenStream() && range.first() < source.cursor();
     }
 
     @Override
@@ -437,14 +444,18 @@ final class AckedConsumer extends ConsumerService {
 
     /** Withdraws the prefetched deliveries from the log. Returns false if they must be recorded first. */
     private boolean withdraw(LazyView view) {
-        if (prepared.first() == null || !outgoing.isIdle()) {
+        if (prepared.first() == null && !prepared.hasGap() || !outgoing.isIdle()) {
             return false;
         }
         deliveredStream = prepared.givenStream();
         consumerSequence = prepared.givenConsumer();
         pending.removeRange(deliveredStream + 1, Long.MAX_VALUE);
         outgoing.add(new Withdrawal(new Delivery(deliveredStream, consumerSequence, 0)));
-        source.returnLease(prepared.sequences(), view);
+        if (prepared.hasGap()) {
+            seek(deliveredStream + 1, view);
+        } else {
+            source.returnLease(prepared.sequences(), view);
+        }
         prepared.reset(deliveredStream, consumerSequence);
         return true;
     }

@@ -258,6 +258,7 @@ public abstract class ConsumerService {
 
     /** Resets the consumer; waiting pulls keep waiting. */
     public void reset(ConsumerSnapshot snapshot, LazyView view, long nowNanos) {
+        source.snapshotEndsAt(snapshot.snapshotLast());
         sentConsumerSequence = snapshot.position().deliveredConsumer();
         sentStreamSequence = snapshot.position().deliveredStream();
         run = new WorkQueueCleanup.Run(

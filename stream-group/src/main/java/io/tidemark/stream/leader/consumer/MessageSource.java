@@ -26,7 +26,7 @@ final class MessageSource {
     private static final int ROUGH_SHARE = 16;
 
     private final StreamBlocks blocks;
-    private final long snapshotLast;
+    private long snapshotLast;
     private final SequenceRuns ahead = new SequenceRuns();
     /**
      * For {@code last_per_subject}: the remaining messages that were last on their subjects when the consumer was
@@ -60,6 +60,11 @@ final class MessageSource {
         this.blocks = blocks;
         this.filter = filter;
         this.snapshotLast = snapshotLast;
+    }
+
+    /** Sets the sequence up to which only each subject's last message is delivered. {@link #seek} must follow. */
+    void snapshotEndsAt(long sequence) {
+        snapshotLast = sequence;
     }
 
     /** Moves the cursor to {@code sequence} and discards the read-ahead. */

@@ -33,6 +33,9 @@ final class PrefetchedDeliveries {
 
     private boolean isUnwanted;
 
+    /** Whether a purge or a delete has removed some. Only a withdrawal frees their consumer sequences. */
+    private boolean hasGap;
+
     private long givenStream;
     private long givenConsumer;
 
@@ -149,9 +152,18 @@ final class PrefetchedDeliveries {
         isUnwanted = !isEmpty();
     }
 
+    /** Called when a client has removed the message of a prefetched delivery. */
+    void gap() {
+        hasGap = true;
+    }
+
+    boolean hasGap() {
+        return hasGap;
+    }
+
     /** True if they must be withdrawn before anything else is delivered. */
     boolean isUnwanted() {
-        return isUnwanted && !isEmpty();
+        return hasGap || isUnwanted && !isEmpty();
     }
 
     /** When they are withdrawn if no pull requests them. */
@@ -166,12 +178,14 @@ final class PrefetchedDeliveries {
         lost = 0;
         quickPulls = 0;
         isUnwanted = false;
+        hasGap = false;
         givenStream = streamSequence;
         givenConsumer = consumerSequence;
     }
 
+    /** True if the log has no more deliveries than the clients were given. */
     boolean isEmpty() {
-        return size() == 0;
+        return size() == 0 && !hasGap;
     }
 
     /** The number that are recorded or in flight to the log. */

@@ -237,8 +237,25 @@ public final class StreamOriginRules {
      * @param find looks up the account's stream by name; returns null if there is none
      */
     public static Optional<Rejected> refuseCycle(StreamConfig config, Function<String, @Nullable StreamConfig> find) {
-        boolean isCycle = new SourceGraph(config, find).leadBack();
+        boolean isCycle = new SourceGraph(config, find).leadBack() || sourcesAStreamAndItsMirror(config, find);
         return refuseIf(isCycle, JetStreamApiError.STREAM_INVALID_CONFIG.with("detected cycle"));
+    }
+
+    /** Each message would be stored twice. Like nats-server, this finds a mirror that is listed after its origin. */
+    private static boolean sourcesAStreamAndItsMirror(
+            StreamConfig config, Function<String, @Nullable StreamConfig> find) {
+        Set<String> earlier = new HashSet<>();
+        for (StreamSource source : config.origins().sources()) {
+            if (source.external() == null && source.subjects().isEmpty()) {
+                StreamConfig origin = find.apply(source.name());
+                StreamSource mirror = origin == null ? null : origin.origins().mirror();
+                if (mirror != null && mirror.external() == null && earlier.contains(mirror.name())) {
+                    return true;
+                }
+                earlier.add(source.name());
+            }
+        }
+        return false;
     }
 
     /** The graph of mirrors and sources that feed a stream. */

@@ -79,6 +79,24 @@ public final class HeaderBlock {
                 : Bytes.utf8(text.append(END).toString());
     }
 
+    /** Returns the block without this header; empty if no other remains. The other lines keep their bytes. */
+    public static Bytes remove(Bytes block, String name) {
+        String text = new String(block.array(), block.offset(), block.size(), StandardCharsets.ISO_8859_1);
+        String start = END + name + ":";
+        if (!text.contains(start)) {
+            return block;
+        }
+        StringBuilder rest = new StringBuilder();
+        int from = 0;
+        for (int at = text.indexOf(start); at >= 0; at = text.indexOf(start, from)) {
+            rest.append(text, from, at);
+            int end = text.indexOf(END, at + start.length());
+            from = end < 0 ? text.length() : end;
+        }
+        String kept = rest.append(text, from, text.length()).toString();
+        return kept.equals(VERSION + END) ? Bytes.EMPTY : Bytes.wrap(kept.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
     private static boolean isOf(String line, String name) {
         return line.length() > name.length() && line.charAt(name.length()) == ':' && line.startsWith(name);
     }

@@ -360,14 +360,20 @@ public final class Appender {
         if (headers.messageId != null && isInDuplicateWindow(walk)) {
             overlay.remember(Bytes.utf8(headers.messageId), sequence, position.timeNanos());
         }
+        String rollup = rollsUp(subject, headers) ? headers.rollup : null;
         if (!subject.wanted) {
             // No consumer has interest: use up the sequence and store nothing.
             closeRun();
             overlay.use(sequence, position.timeNanos());
+            if (rollup != null && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+                overlay.write(0, position.timeNanos());
+                near = null;
+                eviction.rollUpUnstored(rollup, subject.subject);
+            }
             return;
         }
         boolean replaces = enforcesTotalsOnPublish && isFull(subject);
-        String rollup = rollsUp(subject, headers) ? headers.rollup : null;
+
         store(walk, subject, headers, sequence);
         if (rollup != null) {
             closeRun();

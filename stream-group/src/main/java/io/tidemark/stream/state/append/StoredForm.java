@@ -3,6 +3,8 @@ package io.tidemark.stream.state.append;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.Reads;
+import io.tidemark.stream.command.ApplyVersion;
+import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -92,6 +94,9 @@ final class StoredForm {
         Bytes came = walk.headers();
         Bytes stored = PublishHeaders.withoutStatus(came);
         Bytes payload = walk.payload();
+        if (headers.batchId != null && headers.requiredLevel != null && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+            stored = HeaderBlock.remove(stored, ApiLevel.REQUIRED_HEADER);
+        }
         if (headers.ttl != null && ttlNanos > 0 && ttlNanos != MessageTtl.nanos(headers.ttl)) {
             stored = HeaderBlock.replace(stored, "Nats-TTL", Long.toString(ttlNanos / 1_000_000_000L));
         }

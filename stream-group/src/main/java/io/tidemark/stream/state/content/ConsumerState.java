@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * consumer's rows; {@link #save} writes the changes.
  *
  * <p>Pending messages have the same order by stream sequence as by the consumer sequence of their first delivery, so
- * the ack floor is just before the first pending message.
+ * the ack floor is just before the first pending message. It stays lower after a message has reached {@code
+ * max_deliver}, until the next ack of the oldest pending message.
  */
 public final class ConsumerState {
     private final String id;
@@ -136,6 +137,19 @@ public final class ConsumerState {
 
     long resets() {
         return resets;
+    }
+
+    /** The sequence at which a reset without a sequence restarts. Messages that were given up aren't repeated alone. */
+    long resetSequence() {
+        boolean isSettled = !isUnacked() && !hasPending() && applyVersion.get().isAtLeast(ApplyVersion.FORMAT_8);
+        return 1 + (isSettled ? deliveredStream : floorStream);
+    }
+
+    /** Makes a consumer that starts with each subject's last message choose those messages again. */
+    void renewSnapshot(long lastSequence, WriteBatch batch) {
+        definition = new ConsumerDefinition(
+                definition.revision(), definition.createdAtNanos(), lastSequence, ConfigCodec.encode(config));
+        saveDefinition(batch);
     }
 
     /** Restarts delivery at {@code nextStream} and drops all pending messages. */
@@ -264,10 +278,17 @@ public final class ConsumerState {
         }
     }
 
+    /** Nobody acked the message, so the ack floor stays below it. A dead letter counts as acked. */
     private void giveUp(Position position, long streamSequence) {
         PendingDelivery found = pending.find(streamSequence);
         boolean mayBeSpent = config.maxDeliver() > 0 && isCurrent(position);
-        if (found != null && mayBeSpent && found.count() >= config.maxDeliver()) {
+        if (found == null || !mayBeSpent || found.count() < config.maxDeliver()) {
+            return;
+        }
+        if (applyVersion.get().isAtLeast(ApplyVersion.FORMAT_8) && deadLetters().isEmpty()) {
+            pending.remove(streamSequence);
+            changed = true;
+        } else {
             drop(found);
         }
     }

@@ -125,12 +125,11 @@ public final class Consumers {
         ConsumerConfig config = command.config();
         StreamState held = reader.state();
         long firstStream = firstSequence(config, reader, held);
-        boolean fromSnapshot =
-                config.start().policy() == DeliverPolicy.LAST_PER_SUBJECT && !keepsOnePerSubject(reader.config());
+
         ConsumerDefinition definition = new ConsumerDefinition(
                 command.metaRevision(),
                 command.createdAtNanos(),
-                fromSnapshot ? held.lastSequence() : 0,
+                startsWithSnapshot(config, reader) ? held.lastSequence() : 0,
                 ConfigCodec.encode(config));
         return ConsumerState.create(stream, applyVersion, command.consumerId(), definition, config, firstStream);
     }
@@ -142,11 +141,12 @@ public final class Consumers {
         return switch (config.start().policy()) {
             case ALL -> first;
             case NEW -> next;
-            case LAST -> Math.max(1, reader.lastSequence(filter, held.lastSequence()));
+            case LAST -> Math.max(isFormat8() ? first : 1, reader.lastSequence(filter, held.lastSequence()));
             case BY_START_SEQUENCE -> Math.max(first, config.start().sequence());
             case BY_START_TIME -> {
                 long since = reader.firstSequenceSince(config.start().timeNanos());
-                yield since == 0 ? next : since;
+                long match = since != 0 && isFormat8() && !filter.isAll() ? firstMatch(filter, reader) : 0;
+                yield since == 0 ? next : match > since && match < held.lastSequence() ? match : since;
             }
             case LAST_PER_SUBJECT -> {
                 if (keepsOnePerSubject(reader.config())
@@ -158,6 +158,23 @@ public final class Consumers {
                 yield lasts.isEmpty() ? next : lasts.get(0);
             }
         };
+    }
+
+    /** The first matching sequence, or the stream's next one if none matches; 0 if the search would take too long. */
+    private static long firstMatch(SubjectFilter filter, StreamReader reader) {
+        if (reader.walksMoreThan(filter, MAX_WALKED)) {
+            return 0;
+        }
+        List<Long> oldest = reader.oldest(filter, 1);
+        return oldest.isEmpty() ? reader.lastSequence() + 1 : oldest.get(0);
+    }
+
+    private boolean isFormat8() {
+        return applyVersion.get().isAtLeast(ApplyVersion.FORMAT_8);
+    }
+
+    private static boolean startsWithSnapshot(ConsumerConfig config, StreamReader reader) {
+        return config.start().policy() == DeliverPolicy.LAST_PER_SUBJECT && !keepsOnePerSubject(reader.config());
     }
 
     private static boolean keepsOnePerSubject(@Nullable StreamConfig config) {
@@ -201,8 +218,11 @@ public final class Consumers {
         if (!refusal.isEmpty()) {
             return new FrameOutcome.Declined(JetStreamApiError.CONSUMER_INVALID_RESET.with(refusal));
         }
-        long first = reset.sequence() == 0 ? state.floorStream() + 1 : reset.sequence();
+        long first = reset.sequence() == 0 ? state.resetSequence() : reset.sequence();
         state.reset(first, 0);
+        if (isFormat8() && startsWithSnapshot(state.config(), reader)) {
+            state.renewSnapshot(reader.lastSequence(), batch);
+        }
         exhausted.forget(batch, state.id());
         state.save(position.index(), batch);
         effects.add(new StreamEffect.ConsumerReset(stream, state.id()));
@@ -318,6 +338,19 @@ public final class Consumers {
                 state.purgedBelow(firstSequence);
             }
             state.save(position.index(), batch);
+        }
+    }
+
+    /** Advances the consumers whose subjects were all purged to the first message that is left on the purged subjects. */
+    public void purged(Position position, SubjectFilter purged, WriteBatch batch) {
+        long firstLeft = byId.isEmpty() ? 0 : firstMatch(purged, new StreamReader(batch, stream));
+        for (ConsumerState state : byId.values()) {
+            boolean isCovered = purged.isAll()
+                    || !state.filter().isAll()
+                            && state.filter().subjects().stream().allMatch(purged::covers);
+            if (isCovered && state.purgedBelow(firstLeft)) {
+                state.save(position.index(), batch);
+            }
         }
     }
 

@@ -96,6 +96,10 @@ public final class ProgressValidator {
             recorded.add(isCurrent
                     && (validatedIndependently || state.isInTurn(delivery, held))
                     && state.deliver(position, delivery, held));
+            if (isCurrent && delivery.count() == 0 && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+                // The withdrawn deliveries may have kept a purge from advancing the consumer.
+                state.purgedBelow(content.totals.firstSequence);
+            }
         }
         if (state.isUnacked() && retainsByAcks) {
             reached(state, floorBefore + 1, settledHere);

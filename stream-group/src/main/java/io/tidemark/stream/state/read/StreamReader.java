@@ -138,6 +138,7 @@ public final class StreamReader {
                 || RemovalRows.isSweepLeft(reads, stream)
                 || totals().holdsPendingDeletes
                 || expiringUpToNanos() > 0
+                || reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.TTL_SCAN_ROW)) != null
                 || awaitsRepair();
     }
 

@@ -45,6 +45,13 @@ public final class Eviction {
         removal.commit(Cause.ROLLUP);
     }
 
+    /** Like {@link #rollUp}, for a rollup message that isn't stored because no consumer is interested in it. */
+    public void rollUpUnstored(String rollup, Bytes subject) {
+        String filter = Text.equalsIgnoreCase(rollup, "all") ? "" : subject.utf8();
+        new IncrementalRemoval(content, position, batch, effects)
+                .purge(new FrameOperation.Purge(filter, 0, 0), Cause.ROLLUP, content.maxRemoved);
+    }
+
     /** Trims the subjects to the per-subject limit, removing up to {@code most} messages from each. */
     public void limitSubjects(List<Bytes> subjects, long most) {
         long max = content.config.limits().maxMessagesPerSubject();

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *                   6                                       sequence (8) below which no message is subject to max_age
  *                   7, source key                           SourcePositions
  *                   8                                       the log time (8) at which the stream left the group
+ *                   9                                       next and last sequence (8, 8) of a TtlScan
  *                   32                                      progress of the subject index cleanup, see IndexSweep
  *                   33                                      PurgeRequests
  *   stream_state    under the reserved stream number 0: GroupRows
@@ -82,6 +83,7 @@ public final class StreamTables {
     public static final int AGED_ROW = 6;
     static final int SOURCE_ROW = 7;
     public static final int LEFT_ROW = 8;
+    public static final int TTL_SCAN_ROW = 9;
     public static final int SWEEP_ROW = 32;
     static final int ASKED_PURGE_ROW = 33;
 
