@@ -2,6 +2,7 @@ package io.tidemark.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.tidemark.gateway.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -68,6 +69,15 @@ final class Client implements Closeable {
         send("PUB " + subject + " " + reply + " " + body.length() + "\r\n" + body + "\r\n");
         find(reply);
         return line();
+    }
+
+    /** A request to the JetStream API. Single quotes in the body stand for double quotes. */
+    String api(String operation, String body) {
+        return request("$JS.API." + operation, body.replace('\'', '"'));
+    }
+
+    JsonObject json(String operation, String body) {
+        return JsonObject.read(api(operation, body).getBytes(ISO_8859_1)).orElseThrow();
     }
 
     /** Skips to the next line that contains the text, and returns that line. */

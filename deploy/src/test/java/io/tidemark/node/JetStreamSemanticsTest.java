@@ -399,7 +399,7 @@ class JetStreamSemanticsTest {
     }
 
     private String api(String operation, String body) {
-        return client.request("$JS.API." + operation, body.replace('\'', '"'));
+        return client.api(operation, body);
     }
 
     private String stream(String name, String more) {

@@ -58,6 +58,27 @@ final class Nodes implements AutoCloseable {
         return node;
     }
 
+    /** Starts three nodes with the same further flags, and waits until they can create a stream with three replicas. */
+    List<Node> startCluster(String... more) {
+        List<Node> started = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            List<String> flags = new ArrayList<>(List.of(more));
+            if (!started.isEmpty()) {
+                flags.addAll(List.of("--routes", routes(started.get(0))));
+            }
+            started.add(start(name, flags.toArray(String[]::new)));
+        }
+        try (Client client = new Client(started.get(0))) {
+            ask(
+                    client,
+                    "$JS.API.STREAM.CREATE.READY",
+                    "{\"name\":\"READY\",\"num_replicas\":3}",
+                    answer -> answer.contains("\"config\""));
+            client.request("$JS.API.STREAM.DELETE.READY", "");
+        }
+        return started;
+    }
+
     void stop(Node node) {
         running.values().remove(node);
         node.close();

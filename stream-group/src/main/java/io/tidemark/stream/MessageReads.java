@@ -18,6 +18,9 @@ final class MessageReads {
     /** The lag of a mirror or source is counted exactly up to this many sequences. */
     private static final int MAX_COUNTED = 20_000;
 
+    /** A response must fit in one frame between nodes, so a large message that would exceed this waits for the next read. */
+    private static final long MAX_RESPONSE_BYTES = 66 << 20;
+
     private final StreamReader reader;
     private final MessageSelector selector;
     private final SubjectFilter filter;
@@ -50,15 +53,20 @@ final class MessageReads {
     private Messages from(long sequence) {
         List<StoredMessage> found = new ArrayList<>();
         long bytes = 0;
+        boolean isCut = false;
         try (MessageCursor messages = reader.scan(filter, sequence)) {
             while (found.size() < Math.max(1, selector.batch()) && hasRoom(bytes) && messages.next()) {
                 StoredMessage message = messages.message();
+                isCut = !fits(bytes, message);
+                if (isCut) {
+                    break;
+                }
                 found.add(message.apart());
                 bytes += bytesOf(message);
             }
         }
         // Only a batch response reports the number of pending messages, and that is 0 if the batch isn't full.
-        boolean isFull = selector.batch() > 0 && (found.size() == selector.batch() || !hasRoom(bytes));
+        boolean isFull = selector.batch() > 0 && (isCut || found.size() == selector.batch() || !hasRoom(bytes));
         return new Messages(found, isFull ? following(found) : 0, lastSequence, 0);
     }
 
@@ -71,6 +79,10 @@ final class MessageReads {
         }
         double density = (double) page.size() / (last - page.get(0).sequence() + 1);
         return (long) Math.ceil(sequences * density);
+    }
+
+    private static boolean fits(long bytes, StoredMessage next) {
+        return bytes == 0 || bytes + bytesOf(next) <= MAX_RESPONSE_BYTES;
     }
 
     private boolean hasRoom(long bytes) {
@@ -102,6 +114,9 @@ final class MessageReads {
                 break;
             }
             StoredMessage message = reader.find(sequence);
+            if (message != null && !fits(bytes, message)) {
+                break;
+            }
             left--;
             if (message != null) {
                 found.add(message.apart());

@@ -5,8 +5,8 @@ final class ReaderMemory {
     /** The approximate overhead of each retained object. */
     private static final int OVERHEAD_BYTES = 100;
 
-    /** A message must fit in a single Raft entry. */
-    private static final int MAX_MESSAGE_BYTES = 2 << 20;
+    /** The largest message that a stream stores, with room for its subject and for headers that the server adds. */
+    private static final int MAX_MESSAGE_BYTES = 65 << 20;
 
     private final RestoreMemory memory;
     private long held;

@@ -97,6 +97,10 @@ public final class HeapBudget {
             }
         }
 
+        public long maxBytes() {
+            return max;
+        }
+
         public long heldBytes() {
             return held.get();
         }

@@ -43,6 +43,10 @@ final class AppendAnswer implements FrameAnswer {
         replies.add(stream.noAck() ? "" : reply);
     }
 
+    boolean isSingle() {
+        return replies.size() == 1;
+    }
+
     void sealed(MessageBlock messages) {
         block.add(messages);
     }

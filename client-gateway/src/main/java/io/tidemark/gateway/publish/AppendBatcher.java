@@ -14,6 +14,7 @@ import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.message.HeaderBlock;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,11 +29,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AppendBatcher {
     private static final int MAX_ATTEMPTS = 3;
-    /**
-     * The limit including headers. Larger messages can be published but not stored, because a message must fit in one
-     * Raft entry.
-     */
-    private static final int MAX_STORED_BYTES = 1 << 20;
 
     /** The state machine also rejects larger headers, but only after reading them. */
     private static final int MAX_HEADER_BYTES = 65_535;
@@ -99,18 +95,24 @@ public final class AppendBatcher {
 
     private boolean append(StreamTarget stream, RouteCache account, Appended message) {
         int size = message.headers().size() + message.payload().size();
-        if (size > MAX_STORED_BYTES) {
-            reject(stream, account, message, JetStreamApiError.MESSAGE_TOO_LARGE);
+        boolean isLarge = size > LargeMessages.LARGE_BYTES;
+        Rejected tooLarge = isLarge ? LargeMessages.refusal(size, router.featureLevel(), memory) : null;
+        if (tooLarge != null) {
+            reject(stream, account, message, tooLarge);
             return true;
         }
         if (message.headers().size() > MAX_HEADER_BYTES) {
-            reject(stream, account, message, JetStreamApiError.HEADERS_TOO_LARGE);
+            reject(stream, account, message, JetStreamApiError.HEADERS_TOO_LARGE.rejected());
             return true;
         }
         StreamAppender appender = appender(stream.number());
         if (!appender.hasRoom(size)) {
-            reject(stream, account, message, JetStreamApiError.TOO_MANY_REQUESTS);
+            reject(stream, account, message, JetStreamApiError.TOO_MANY_REQUESTS.rejected());
             return true;
+        }
+        if (isLarge) {
+            appender.addAlone(new AppendAnswer(stream, account, acks, this), message);
+            return !appender.isFilling();
         }
         if (!appender.isOpen()) {
             appender.open(new AppendAnswer(stream, account, acks, this));
@@ -120,9 +122,9 @@ public final class AppendBatcher {
         return !appender.isFilling();
     }
 
-    private void reject(StreamTarget stream, RouteCache account, Appended message, JetStreamApiError error) {
+    private void reject(StreamTarget stream, RouteCache account, Appended message, Rejected reason) {
         if (!message.reply().isEmpty() && !stream.noAck()) {
-            acks.rejected(account, message.reply(), stream, error.rejected());
+            acks.rejected(account, message.reply(), stream, reason);
         }
     }
 

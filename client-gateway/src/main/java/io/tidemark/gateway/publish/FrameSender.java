@@ -74,6 +74,7 @@ final class FrameSender {
     private long usedAtNanos;
     private long progressAtNanos;
     private long heldBytes;
+    private long largeBytes;
 
     /** {@code onProgress} is called when a frame was answered. */
     FrameSender(int stream, StreamClient client, LoopTasks tasks, Supplier<ProposerId> proposers, Runnable onProgress) {
@@ -104,6 +105,11 @@ final class FrameSender {
         return heldBytes;
     }
 
+    /** The part of {@link #heldBytes} that large messages take. */
+    long largeBytes() {
+        return largeBytes;
+    }
+
     /** How long frames have been waiting without progress; 0 if none are waiting. */
     long silentNanos() {
         return hasNone() ? 0 : tasks.nanoTime() - progressAtNanos;
@@ -124,6 +130,7 @@ final class FrameSender {
         usedAtNanos = now;
         waiting.addLast(frame);
         heldBytes += frame.bytes;
+        largeBytes += frame.largeBytes();
         pump();
     }
 
@@ -256,6 +263,7 @@ final class FrameSender {
     private void remove(OutgoingFrame frame) {
         frame.answeredOn(tasks);
         heldBytes -= frame.bytes;
+        largeBytes -= frame.largeBytes();
         if (!sent.remove(frame)) {
             waiting.remove(frame);
         }

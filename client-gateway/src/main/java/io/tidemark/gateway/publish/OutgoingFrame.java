@@ -46,6 +46,13 @@ final class OutgoingFrame {
         }
     }
 
+    /** The frame's size if it carries one large message; otherwise 0. */
+    int largeBytes() {
+        return bytes > LargeMessages.LARGE_BYTES && answer instanceof AppendAnswer messages && messages.isSingle()
+                ? bytes
+                : 0;
+    }
+
     /** See {@link FrameChains}. */
     boolean hasChains() {
         return answer instanceof AppendAnswer messages && !messages.chains.isEmpty();

@@ -53,11 +53,14 @@ final class StreamAppender {
      * Whether a message of this size fits. Stalled streams get a lower limit, which leaves the memory to the others.
      */
     boolean hasRoom(int bytes) {
+        if (bytes > LargeMessages.LARGE_BYTES) {
+            return !isSilent() && memory.heldBytes() + bytes <= memory.maxBytes();
+        }
         long max = 2 * MAX_HELD_BYTES;
         if (isSilent()) {
             max = memory.isHalfFull() ? MAX_SILENT_BYTES : MAX_HELD_BYTES;
         }
-        return heldBytes() + bytes <= max && !memory.isFull();
+        return heldBytes() - sender.largeBytes() + bytes <= max && !memory.isFull();
     }
 
     /** True if publishers should wait for {@link #whenRoom}. */
@@ -98,6 +101,17 @@ final class StreamAppender {
     void open(AppendAnswer newAnswer) {
         open = new MessageBlock.Builder(capacity);
         answer = newAnswer;
+    }
+
+    /** Sends a large message in a frame of its own, after the messages added so far. */
+    void addAlone(AppendAnswer newAnswer, Appended message) {
+        if (open != null) {
+            seal();
+        }
+        open = new MessageBlock.Builder(
+                message.headers.size() + message.payload.size() + 3 * message.subject.length() + MIN_CAPACITY);
+        answer = newAnswer;
+        add(message);
     }
 
     /** Adds the message to the open frame. */

@@ -25,6 +25,7 @@ public final class StreamSubjects {
 
     private volatile Map<String, SubjectTree<StreamTarget>> byAccount = new ConcurrentHashMap<>();
     private volatile long generation;
+    private volatile int featureLevel;
     /** The ack subjects of the streams' consumers, by account. */
     private volatile Map<String, Set<String>> acks = new ConcurrentHashMap<>();
 
@@ -38,6 +39,7 @@ public final class StreamSubjects {
     /** Applies the image. Changes that affect only consumers are ignored. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     public void update(MetaImage image) {
+        featureLevel = image.featureLevel();
         Streams before = known;
         known = image.streams();
         List<Integer> changed = known.since(before).stream()
@@ -169,6 +171,10 @@ public final class StreamSubjects {
     Watch watch(String account, Consumer<String> onChange) {
         watchers.computeIfAbsent(account, name -> new CopyOnWriteArrayList<>()).add(onChange);
         return () -> watchers.getOrDefault(account, List.of()).remove(onChange);
+    }
+
+    int featureLevel() {
+        return featureLevel;
     }
 
     /** Increases whenever streams or their configs change. */

@@ -182,6 +182,11 @@ public final class SubjectRouter {
         return streams;
     }
 
+    /** The feature level of the cluster, as of the latest meta image. */
+    public int featureLevel() {
+        return streams.featureLevel();
+    }
+
     /** A cache for one event loop's matches in the account. */
     public RouteCache cacheFor(String account) {
         return new RouteCache(account(account));

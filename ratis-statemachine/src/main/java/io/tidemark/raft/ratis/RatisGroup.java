@@ -122,7 +122,11 @@ final class RatisGroup<C extends Command, R, E>
         machine = new GroupStateMachine<>(spec, store, this);
         diskWatch = new DiskFailover(spec.id(), spec.name(), host);
         queue = new ProposalQueue<>(
-                this, new ByteBudget(BYTES_IN_FLIGHT_MAX, host.budget()), host.limiter(), host.quick());
+                this,
+                new ByteBudget(BYTES_IN_FLIGHT_MAX, host.budget()),
+                host.largeBudget(),
+                host.limiter(),
+                host.quick());
         audit = host.audit(this, spec);
     }
 
@@ -215,7 +219,8 @@ final class RatisGroup<C extends Command, R, E>
         host.eraseDeleted();
     }
 
-    int featureLevel() {
+    @Override
+    public int featureLevel() {
         return FeatureLevels.BUILD.inUse(host.cluster().featureLevel());
     }
 

@@ -107,6 +107,11 @@ public final class RatisHost implements GroupHost {
     private final StoreFailureDetector storeWatch;
     private final CompletableFuture<Void> storeLost = new CompletableFuture<>();
     private final ByteBudget budget = new ByteBudget(BYTES_IN_FLIGHT_MAX, null);
+
+    /** An eighth of the heap, but enough for any one command. */
+    private final ByteBudget largeBudget = new ByteBudget(
+            Math.max(ProposalQueue.LARGE_COMMAND_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8), null);
+
     private final InflightLimiter limiter = new InflightLimiter(
             Math.max(
                     ProposalQueue.ENTRIES_IN_FLIGHT_MAX,
@@ -665,6 +670,10 @@ public final class RatisHost implements GroupHost {
 
     ByteBudget budget() {
         return budget;
+    }
+
+    ByteBudget largeBudget() {
+        return largeBudget;
     }
 
     Executor quick() {

@@ -279,9 +279,21 @@ class RatisHostTest {
         var command = new Register.Put(Bytes.wrap(new byte[ProposalQueue.COMMAND_BYTES_MAX]));
 
         assertThat(Await.result(group.propose(command))).isEqualTo(1);
-        assertThatThrownBy(() ->
-                        group.propose(new Register.Put(Bytes.wrap(new byte[ProposalQueue.COMMAND_BYTES_MAX + 1]))))
+        assertThatThrownBy(() -> group.propose(
+                        new Register.Put(Bytes.wrap(new byte[ProposalQueue.LARGE_COMMAND_BYTES_MAX + 1]))))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aCommandIsSplitOverSeveralEntriesFromLevel8On() {
+        Group<Register.Put, Long> group = found();
+        var command = new Register.Put(Bytes.wrap(new byte[ProposalQueue.COMMAND_BYTES_MAX + 1]));
+
+        node.featureLevel = 7;
+        assertThat(group.propose(command)).isCompletedExceptionally();
+
+        node.featureLevel = 8;
+        assertThat(Await.result(group.propose(command))).isEqualTo(1);
     }
 
     @Test

@@ -109,6 +109,10 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     private volatile AppliedPosition durable = AppliedPosition.NOTHING;
 
     private volatile long appliedBytes;
+
+    /** Guarded by {@code lock}. */
+    private Fragments fragments = new Fragments();
+
     private volatile LastErasure erased = LastErasure.NOTHING;
 
     /** The index of the final entry of the most recent {@code LogPadding}. */
@@ -173,6 +177,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
             applied = found;
             durable = found;
             erased = LastErasure.read(store);
+            fragments = new Fragments();
             setLastAppliedTermIndex(found.termIndex());
             spec.machine().open(store);
         }
@@ -259,11 +264,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
                             ? own.bytes()
                             : entry.getStateMachineLogEntry().getLogData().toByteArray());
             checkLevel(entry.getIndex(), decoded.header());
-            List<C> commands = new ArrayList<>(decoded.commands().size());
-            for (Bytes bytes : decoded.commands()) {
-                commands.add(spec.machine().decode(bytes));
-            }
-            List<Outcome<R, E>> outcomes = apply(entry, decoded.header(), commands);
+            List<Outcome<R, E>> outcomes = apply(entry, decoded);
             if (own != null) {
                 own.answer(outcomes);
             }
@@ -287,10 +288,10 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     }
 
     /** Returns an empty list if the content already includes the entry. */
-    private List<Outcome<R, E>> apply(LogEntryProto entry, EntryHeader header, List<C> commands) {
+    private List<Outcome<R, E>> apply(LogEntryProto entry, EntryCodec.Decoded decoded) {
         synchronized (writing) {
             long startNanos = THREADS.getCurrentThreadCpuTime();
-            List<Outcome<R, E>> outcomes = applyNow(entry, header, commands);
+            List<Outcome<R, E>> outcomes = applyNow(entry, decoded);
             long millis = TimeUnit.NANOSECONDS.toMillis(THREADS.getCurrentThreadCpuTime() - startNanos);
             if (millis > SLOW_ENTRY_MILLIS) {
                 LOG.warn(
@@ -298,17 +299,22 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
                         spec.name(),
                         entry.getIndex(),
                         millis,
-                        commands.size());
+                        outcomes.size());
             }
             return outcomes;
         }
     }
 
-    private List<Outcome<R, E>> applyNow(LogEntryProto entry, EntryHeader header, List<C> commands) {
+    private List<Outcome<R, E>> applyNow(LogEntryProto entry, EntryCodec.Decoded decoded) {
+        EntryHeader header = decoded.header();
         synchronized (lock) {
             AppliedPosition before = applied;
             if (entry.getIndex() <= before.index()) {
                 return List.of();
+            }
+            List<C> commands = new ArrayList<>(decoded.commands().size());
+            for (Bytes bytes : Fragments.commands(store, entry.getTerm(), decoded)) {
+                commands.add(spec.machine().decode(bytes));
             }
             long timeNanos = Math.max(before.timeNanos(), header.getTimeNanos());
             long number = before.groupNumber() != 0 ? before.groupNumber() : header.getGroupNumber();
@@ -322,11 +328,12 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
                         done.refused());
             }
             WriteBatch batch = done.batch();
+            fragments.record(batch, entry.getTerm(), decoded);
             List<Outcome<R, E>> outcomes = done.outcomes();
             AppliedPosition after = new AppliedPosition(entry.getIndex(), entry.getTerm(), timeNanos, number);
             after.write(batch);
             write(batch, entry.getIndex(), header, erases(commands, outcomes));
-            if (commands.isEmpty() && header.getPadding().isEmpty()) {
+            if (decoded.commands().isEmpty() && header.getPadding().isEmpty()) {
                 events.audit().compareAt(entry.getIndex());
             } else {
                 events.audit().applied(entry.getIndex(), batch);

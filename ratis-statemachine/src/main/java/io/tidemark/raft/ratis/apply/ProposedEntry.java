@@ -4,6 +4,7 @@ import io.tidemark.raft.Command;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.ratis.proto.EntryHeader;
+import io.tidemark.raft.ratis.proto.Fragment;
 import io.tidemark.storage.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,25 @@ import org.jspecify.annotations.Nullable;
  * applied.
  */
 public final class ProposedEntry<C extends Command, R> implements Message {
-    /** A proposed command, its encoding and the future for its reply. */
-    public record Proposal<C extends Command, R>(C command, Bytes bytes, CompletableFuture<R> reply) {}
+    /**
+     * A proposed command, its encoding and the future for its reply.
+     *
+     * @param fragment null unless {@code bytes} is only a part of the encoding; a part gets an entry of its own
+     */
+    public record Proposal<C extends Command, R>(
+            C command,
+            Bytes bytes,
+            CompletableFuture<R> reply,
+            @Nullable Fragment fragment) {
+        public Proposal(C command, Bytes bytes, CompletableFuture<R> reply) {
+            this(command, bytes, reply, null);
+        }
+
+        /** What it takes of the group's budget. Large commands have a budget of their own. */
+        public int budgetBytes() {
+            return fragment == null ? bytes.size() : 0;
+        }
+    }
 
     private final List<Proposal<C, R>> proposals;
     private final BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended;
@@ -44,10 +62,15 @@ public final class ProposedEntry<C extends Command, R> implements Message {
         for (Proposal<C, R> proposal : proposals) {
 
             encoded.add(proposal.bytes());
-            size += proposal.bytes().size();
+            size += proposal.budgetBytes();
         }
         commandBytes = size;
-        bytes = EntryCodec.encode(header, encoded);
+        Fragment fragment = proposals.isEmpty() ? null : proposals.get(0).fragment();
+        bytes = EntryCodec.encode(
+                fragment == null
+                        ? header
+                        : header.toBuilder().setFragment(fragment).build(),
+                encoded);
     }
 
     @Override

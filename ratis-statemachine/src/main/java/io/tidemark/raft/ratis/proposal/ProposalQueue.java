@@ -5,15 +5,19 @@ import io.tidemark.raft.Leadership;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
+import io.tidemark.raft.ratis.apply.Fragments;
 import io.tidemark.raft.ratis.apply.ProposedEntry;
 import io.tidemark.raft.ratis.apply.ProposedEntry.Proposal;
 import io.tidemark.raft.ratis.log.RatisSettings;
+import io.tidemark.raft.ratis.proto.Fragment;
 import io.tidemark.storage.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,9 @@ public final class ProposalQueue<C extends Command, R> {
     public interface Log<C extends Command, R> {
         Leadership leadership();
 
+        /** The feature level at which entries are proposed. */
+        int featureLevel();
+
         /** @param ended see {@link ProposedEntry} */
         ProposedEntry<C, R> entry(
                 List<Proposal<C, R>> proposals, BiConsumer<ProposedEntry<C, R>, @Nullable Throwable> ended);
@@ -41,7 +48,13 @@ public final class ProposalQueue<C extends Command, R> {
         boolean runIfFree(Runnable proposing);
     }
 
+    /** A larger command is split into {@link Fragments}. */
     public static final int COMMAND_BYTES_MAX = RatisSettings.ENTRY_BYTES_MAX - (32 << 10);
+
+    /** Room for a message of 64 MB and the rest of its frame or page. */
+    public static final int LARGE_COMMAND_BYTES_MAX = 68 << 20;
+
+    private static final int FRAGMENT_BYTES = 1 << 20;
 
     /** The most entries that one group has proposed and not applied yet. */
     public static final int ENTRIES_IN_FLIGHT_MAX = 4;
@@ -50,6 +63,8 @@ public final class ProposalQueue<C extends Command, R> {
 
     private final Log<C, R> log;
     private final ByteBudget budget;
+    private final ByteBudget largeBudget;
+    private final AtomicLong lastLargeId = new AtomicLong();
     private final InflightLimiter limiter;
     private final Executor executor;
     private final Runnable pumpAside = this::pumpAside;
@@ -57,9 +72,12 @@ public final class ProposalQueue<C extends Command, R> {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
 
-    public ProposalQueue(Log<C, R> log, ByteBudget budget, InflightLimiter limiter, Executor executor) {
+    /** @param largeBudget for the commands that are split */
+    public ProposalQueue(
+            Log<C, R> log, ByteBudget budget, ByteBudget largeBudget, InflightLimiter limiter, Executor executor) {
         this.log = log;
         this.budget = budget;
+        this.largeBudget = largeBudget;
         this.limiter = limiter;
         this.executor = executor;
     }
@@ -71,7 +89,7 @@ public final class ProposalQueue<C extends Command, R> {
         }
         Bytes bytes = command.encode();
         if (bytes.size() > COMMAND_BYTES_MAX) {
-            throw new IllegalArgumentException("a command of " + bytes.size() + " bytes");
+            return proposeLarge(command, bytes);
         }
         boolean floods = budget.isNearlySpent() && proposals.bytesOf(command.owner()) > ENTRY_BYTES_AIM;
         if (floods || !budget.take(bytes.size())) {
@@ -83,6 +101,41 @@ public final class ProposalQueue<C extends Command, R> {
         if (!log.runIfFree(this::pump)) {
             pumpAside();
         }
+        return reply;
+    }
+
+    private CompletableFuture<R> proposeLarge(C command, Bytes bytes) {
+        int size = bytes.size();
+        if (size > LARGE_COMMAND_BYTES_MAX) {
+            throw new IllegalArgumentException("a command of " + size + " bytes");
+        }
+        if (log.featureLevel() < Fragments.FEATURE_LEVEL) {
+            return CompletableFuture.failedFuture(new UnavailableException(
+                    Reason.OVERLOADED,
+                    "a command of " + size + " bytes needs feature level " + Fragments.FEATURE_LEVEL));
+        }
+        if (!largeBudget.take(size)) {
+            return CompletableFuture.failedFuture(
+                    new UnavailableException(Reason.OVERLOADED, "too many large commands in flight"));
+        }
+        Fragment.Builder fragment = Fragment.newBuilder()
+                .setOwner(command.owner())
+                .setId(lastLargeId.incrementAndGet())
+                .setCount((size + FRAGMENT_BYTES - 1) / FRAGMENT_BYTES);
+        List<Proposal<C, R>> parts = new ArrayList<>();
+        for (int from = 0; from < size; from += FRAGMENT_BYTES) {
+            Bytes part = bytes.slice(from, Math.min(size, from + FRAGMENT_BYTES));
+            parts.add(new Proposal<>(
+                    command,
+                    part,
+                    new CompletableFuture<>(),
+                    fragment.setIndex(parts.size()).build()));
+        }
+        // Only the last part applies the command, so only its outcome counts.
+        CompletableFuture<R> reply = parts.get(parts.size() - 1).reply();
+        reply.whenComplete((done, failure) -> largeBudget.giveBack(size));
+        proposals.addAll(parts);
+        pumpAside();
         return reply;
     }
 
@@ -160,9 +213,13 @@ public final class ProposalQueue<C extends Command, R> {
 
     private void refuse(Leadership leadership) {
         UnavailableException refusal = refusal(leadership);
-        for (Proposal<C, R> proposal : proposals.take(Long.MAX_VALUE)) {
-            budget.giveBack(proposal.bytes().size());
-            proposal.reply().completeExceptionally(refusal);
+        for (List<Proposal<C, R>> some = proposals.take(Long.MAX_VALUE);
+                !some.isEmpty();
+                some = proposals.take(Long.MAX_VALUE)) {
+            for (Proposal<C, R> proposal : some) {
+                budget.giveBack(proposal.budgetBytes());
+                proposal.reply().completeExceptionally(refusal);
+            }
         }
     }
 

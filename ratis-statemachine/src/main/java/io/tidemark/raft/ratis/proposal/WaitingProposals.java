@@ -34,6 +34,11 @@ final class WaitingProposals<C extends Command, R> {
         line.bytes += proposal.bytes().size();
     }
 
+    /** Adds the parts of one command, with no other command of the owner between them. */
+    synchronized void addAll(List<Proposal<C, R>> parts) {
+        parts.forEach(this::add);
+    }
+
     synchronized boolean isEmpty() {
         return turns.isEmpty();
     }
@@ -48,9 +53,12 @@ final class WaitingProposals<C extends Command, R> {
         List<Proposal<C, R>> taken = new ArrayList<>();
         long size = 0;
         while (!turns.isEmpty()) {
-            size += EntryCodec.sizeOf(
-                    turns.element().proposals.element().bytes().size());
-            if (!taken.isEmpty() && size > entryBytes) {
+            Proposal<C, R> first = turns.element().proposals.element();
+            size += EntryCodec.sizeOf(first.bytes().size());
+            if (!taken.isEmpty()
+                    && (size > entryBytes
+                            || first.fragment() != null
+                            || taken.get(0).fragment() != null)) {
                 break;
             }
             taken.add(next());

@@ -9,6 +9,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.ReplicatedStateMachine;
 import io.tidemark.raft.ratis.apply.EntryCodec;
+import io.tidemark.raft.ratis.apply.Fragments;
 import io.tidemark.raft.ratis.log.AppliedPosition;
 import io.tidemark.raft.ratis.log.SegmentFile;
 import io.tidemark.raft.ratis.log.StoredMembers;
@@ -19,6 +20,7 @@ import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.NewerFormatException;
 import io.tidemark.storage.OverlayStore;
 import io.tidemark.storage.Reads;
+import io.tidemark.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +38,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 public final class LogReplay {
     private final OverlayStore content;
     private final LogPosition applied;
+    private final Fragments fragments = new Fragments();
     private final NavigableMap<Long, LogPosition> termEnds = new TreeMap<>();
     private final NavigableMap<Long, LogSummary.Configuration> configurations = new TreeMap<>();
     private AppliedPosition position;
@@ -106,8 +109,12 @@ public final class LogReplay {
             groupNumber = groupNumber != 0 ? groupNumber : header.getGroupNumber();
             commitIndex = Math.max(commitIndex, header.getCommitIndex());
             Position at = new Position(entry.getIndex(), entry.getTerm(), header.getTerm(), timeNanos);
-            List<C> commands = decoded.commands().stream().map(machine::decode).toList();
-            content.write(AppliedEntry.of(machine, content, at, commands).batch());
+            List<C> commands = Fragments.commands(content, entry.getTerm(), decoded).stream()
+                    .map(machine::decode)
+                    .toList();
+            WriteBatch batch = AppliedEntry.of(machine, content, at, commands).batch();
+            fragments.record(batch, entry.getTerm(), decoded);
+            content.write(batch);
         }
         position = new AppliedPosition(entry.getIndex(), entry.getTerm(), timeNanos, groupNumber);
         termEnds.put(entry.getTerm(), new LogPosition(entry.getTerm(), entry.getIndex()));
