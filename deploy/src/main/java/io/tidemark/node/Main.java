@@ -11,6 +11,7 @@ import io.tidemark.node.process.Version;
 import io.tidemark.node.recovery.BackupCommand;
 import io.tidemark.node.recovery.CommandException;
 import io.tidemark.node.recovery.RecoverCommand;
+import io.tidemark.node.verify.VerifyCommand;
 import io.tidemark.stream.model.ApiLevel;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -55,7 +56,7 @@ public final class Main {
             err.println(usage.getMessage());
             out.print(CommandLine.usage(PROGRAM));
             // nats-server exits with 0 here, but a script must not take a mistyped recovery for a successful one.
-            return Stream.of(arguments).anyMatch(List.of("recover", "backup")::contains) ? 1 : 0;
+            return Stream.of(arguments).anyMatch(List.of("recover", "backup", "verify")::contains) ? 1 : 0;
         }
         String word = commandLine.words().isEmpty() ? "" : commandLine.words().get(0);
         if (commandLine.has("v") || word.equals("version")) {
@@ -73,6 +74,10 @@ public final class Main {
                 case "recover" ->
                     new RecoverCommand(commandLine, readForCommand(commandLine), List.of(arguments), out).run();
                 case "backup" -> new BackupCommand(commandLine, readForCommand(commandLine), out).run();
+                case "verify" -> {
+                    Logs.configureForCommand();
+                    yield new VerifyCommand(commandLine, out).run();
+                }
                 default -> throw new ConfigException("unrecognized command: \"" + word + "\"");
             };
         } catch (ConfigException | CommandException mistake) {

@@ -27,6 +27,7 @@ import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.GroupSplit;
 import io.tidemark.stream.state.Proposals;
 import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.ChainRow;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -394,7 +395,7 @@ final class LeaderRequests {
                 : reader.subjectCounts(
                         SubjectFilter.of(request.subjectsFilter()), request.subjectsOffset(), MAX_SUBJECTS);
         return new StreamResponse.StreamStatus(
-                config,
+                ChainRow.shown(view, request.stream(), config),
                 reader.createdAtNanos(),
                 state,
                 consumers,

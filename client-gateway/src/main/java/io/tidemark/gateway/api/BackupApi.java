@@ -24,11 +24,13 @@ import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.StreamConfigRules;
 import io.tidemark.stream.model.config.StreamOriginRules;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -179,6 +181,11 @@ final class BackupApi {
                     config -> call.with(StreamConfigRules.completeNew(request.hidden(), limits.server()), hidden -> {
                         if (StreamApi.hasTooManyConsumers(limits, config)) {
                             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
+                        }
+                        Optional<Rejected> tooEarly = ChainRules.checkNew(
+                                config, services.meta().image().featureLevel());
+                        if (tooEarly.isPresent()) {
+                            return call.refused(tooEarly.get());
                         }
                         if (index.find(call.account(), call.streamName()) != null) {
                             return call.refused(JetStreamApiError.STREAM_NAME_IN_USE_FOR_RESTORE);

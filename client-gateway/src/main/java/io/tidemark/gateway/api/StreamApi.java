@@ -25,6 +25,8 @@ import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.StoreLimits;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfigRequest;
@@ -243,6 +245,11 @@ final class StreamApi {
         if (hasTooManyConsumers(limits, config)) {
             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
         }
+        Optional<Rejected> tooEarly =
+                ChainRules.checkNew(config, services.meta().image().featureLevel());
+        if (tooEarly.isPresent()) {
+            return call.refused(tooEarly.get());
+        }
         Collection<StreamAssignment> present = index.all(call.account());
         boolean isNew = index.find(call.account(), config.name()) == null;
         if (isNew && !AccountReservations.mayHaveAnother(limits, present)) {
@@ -285,6 +292,10 @@ final class StreamApi {
         }
         Collection<StreamAssignment> present = index.all(call.account());
         StreamAssignment known = index.find(call.account(), config.name());
+        Optional<Rejected> fixed = known == null ? Optional.empty() : ChainRules.checkUpdate(known.config(), config);
+        if (fixed.isPresent()) {
+            return call.refused(fixed.get());
+        }
         if (known != null
                 && isRaised(limits, known.config(), config)
                 && !AccountReservations.mayHaveAnother(limits, present)) {

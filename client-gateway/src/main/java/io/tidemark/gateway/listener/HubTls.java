@@ -1,14 +1,19 @@
 package io.tidemark.gateway.listener;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Client-side TLS for a leaf node connection to a hub. */
@@ -27,7 +32,7 @@ public final class HubTls {
      */
     public static HubTls of(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
         try {
-            SslContextBuilder builder = SslContextBuilder.forClient();
+            SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
             if (authorities != null) {
                 builder.trustManager(PemFile.read(authorities).certificates());
             }
@@ -51,5 +56,16 @@ public final class HubTls {
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         handler.engine().setSSLParameters(parameters);
         channel.pipeline().addFirst("tls", handler);
+    }
+
+    /** Starts TLS on a connected socket. The server's certificate must name the host. */
+    public Socket encrypt(Socket plain, String host, int port) throws IOException {
+        SSLSocket socket = (SSLSocket)
+                ((JdkSslContext) context).context().getSocketFactory().createSocket(plain, host, port, true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        return socket;
     }
 }

@@ -88,11 +88,13 @@ public record CommandLine(Map<String, String> values, List<String> words) {
     /** The further flags of each command. */
     private static final Map<String, List<Flag>> COMMAND_FLAGS = Map.of(
             "recover",
-                    List.of(
-                            flag(Takes.TEXT, "", "lost"),
-                            flag(Takes.SWITCH, "", "confirm"),
-                            flag(Takes.SWITCH, "", "empty")),
-            "backup", List.of(flag(Takes.TEXT, "", "stream"), flag(Takes.TEXT, "", "account")));
+            List.of(flag(Takes.TEXT, "", "lost"), flag(Takes.SWITCH, "", "confirm"), flag(Takes.SWITCH, "", "empty")),
+            "backup",
+            List.of(flag(Takes.TEXT, "", "stream"), flag(Takes.TEXT, "", "account")),
+            "verify",
+            Stream.of("stream", "head", "server", "creds", "domain")
+                    .map(name -> flag(Takes.TEXT, "", name))
+                    .toList());
 
     private static final String COMMANDS = """
 
@@ -102,6 +104,9 @@ public record CommandLine(Map<String, String> values, List<String> words) {
                     Without --confirm, only shows the plan. With --empty, streams without a replica continue empty.
                 backup (-c FILE | --store_dir DIRECTORY) [--account NAME] [--stream NAME] [TARGET]
                     Write the streams of a stopped node to the directory TARGET. Without TARGET, only lists them.
+                verify (--stream NAME [--server URL] [--creds FILE] [--domain NAME] | BACKUP) [--head SEQUENCE:HASH,...]
+                    Check the hash chain of a tamper-evident stream, or of its backup in the directory BACKUP.
+                    Takes --tlscacert, --tlscert and --tlskey for the connection.
             """;
 
     public CommandLine {

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -61,8 +60,7 @@ record StreamBackup(long messages, int consumers, List<String> gaps) {
         }
         DurableFiles.sync(archive);
         // The nats CLI restores no memory streams.
-        StreamConfig config =
-                Objects.requireNonNull(stream.configured()).config().withStorage(Storage.FILE);
+        StreamConfig config = stream.shownConfig().withStorage(Storage.FILE);
         DurableFiles.write(
                 directory.resolve(DESCRIPTION),
                 BackupJson.description(config, state, consumers.size()).utf8());

@@ -2,6 +2,7 @@ package io.tidemark.stream.state;
 
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.command.StreamEffect;
 import java.util.HashMap;
@@ -44,8 +45,8 @@ final class OpenStreams {
         return stream;
     }
 
-    void create(int number, Configure command, WriteBatch batch, List<StreamEffect> effects) {
-        streams.put(number, ReplicatedStream.create(number, maxRemoved, command, batch, effects));
+    void create(int number, Configure command, ApplyVersion rules, WriteBatch batch, List<StreamEffect> effects) {
+        streams.put(number, ReplicatedStream.create(number, maxRemoved, command, rules, batch, effects));
     }
 
     /** Updates the cache accounting after a command. This stream keeps its caches, which have their own limits. */

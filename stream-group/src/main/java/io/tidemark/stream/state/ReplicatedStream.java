@@ -29,9 +29,11 @@ import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
 import io.tidemark.stream.model.config.StreamConfig.Storage;
+import io.tidemark.stream.model.message.ChainHead;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.message.SourceHeader;
@@ -55,6 +57,7 @@ import io.tidemark.stream.state.removal.IndexSweep;
 import io.tidemark.stream.state.removal.PrefixTruncation;
 import io.tidemark.stream.state.removal.Removal;
 import io.tidemark.stream.state.table.BlockInfo;
+import io.tidemark.stream.state.table.ChainRow;
 import io.tidemark.stream.state.table.DeadLetters;
 import io.tidemark.stream.state.table.Proposers;
 import io.tidemark.stream.state.table.RemovalRows;
@@ -102,7 +105,12 @@ final class ReplicatedStream {
     }
 
     static ReplicatedStream create(
-            int stream, int maxRemoved, Configure command, WriteBatch batch, List<StreamEffect> effects) {
+            int stream,
+            int maxRemoved,
+            Configure command,
+            ApplyVersion rules,
+            WriteBatch batch,
+            List<StreamEffect> effects) {
         Totals totals = new Totals();
         totals.firstSequence = Math.max(1, command.config().firstSequence());
         totals.lastSequence = totals.firstSequence - 1;
@@ -111,6 +119,11 @@ final class ReplicatedStream {
         ReplicatedStream created = new ReplicatedStream(stream, maxRemoved, command, totals);
         created.writeConfig(command, batch, effects);
         created.content.consumers.open(batch);
+        if (ChainRules.isChained(command.config()) && rules.isAtLeast(ApplyVersion.FORMAT_8)) {
+            ChainHead head = ChainRules.head(command.config()).orElse(ChainHead.START);
+            created.content.chainHead = head;
+            ChainRow.write(batch, stream, head);
+        }
         return created;
     }
 
@@ -300,6 +313,12 @@ final class ReplicatedStream {
         if (content.config.permissions().denyPurge()) {
             return new FrameOutcome.Declined(JetStreamApiError.PURGE_FAILED.with("stream purge not permitted"));
         }
+        if (content.chainHead != null
+                && !purge.filter().isEmpty()
+                && !purge.filter().equals(">")) {
+            return new FrameOutcome.Declined(
+                    JetStreamApiError.PURGE_FAILED.with("a tamper-evident stream can not be purged by subject"));
+        }
         FrameOutcome.Purged purged =
                 new IncrementalRemoval(content, position, batch, effects).purge(purge, Cause.PURGE, content.maxRemoved);
         boolean isValid = purge.filter().isEmpty() || Subject.isValid(purge.filter());
@@ -327,6 +346,9 @@ final class ReplicatedStream {
             return content.config.storage() == Storage.MEMORY && content.appliesAtLeast(ApplyVersion.FORMAT_8)
                     ? notFound(sequence)
                     : declined("no message found");
+        }
+        if (content.chainHead != null && sequence != content.totals.firstSequence) {
+            return declined("only the oldest message of a tamper-evident stream can be deleted");
         }
         Removal removal = new Removal(content, position, batch, effects);
         BlockInfo info = content.blocks.holding(batch, sequence);

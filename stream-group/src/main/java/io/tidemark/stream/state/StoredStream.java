@@ -7,6 +7,7 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.StoredMessage;
 import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.consumer.ConsumerReader;
@@ -15,6 +16,7 @@ import io.tidemark.stream.state.read.MessageCursor;
 import io.tidemark.stream.state.read.StreamReader;
 import io.tidemark.stream.state.table.BlockInfo;
 import io.tidemark.stream.state.table.BlockLog;
+import io.tidemark.stream.state.table.ChainRow;
 import io.tidemark.stream.state.table.GroupRows;
 import io.tidemark.stream.state.table.ReadBlocks;
 import io.tidemark.stream.state.table.StreamTables;
@@ -59,6 +61,12 @@ public record StoredStream(Reads content, int number) {
     /** The last applied config; null if there was none. */
     public @Nullable Configure configured() {
         return StreamTables.configured(content, number);
+    }
+
+    /** The config as a backup records it. */
+    public StreamConfig shownConfig() {
+        return ChainRow.shown(
+                content, number, Objects.requireNonNull(configured()).config());
     }
 
     /** Whether the stream has moved to a group of its own, so that this copy is frozen. */

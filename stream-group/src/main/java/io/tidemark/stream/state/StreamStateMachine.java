@@ -9,6 +9,7 @@ import io.tidemark.storage.GroupStore;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.StorageException;
 import io.tidemark.storage.WriteBatch;
+import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamCommand;
@@ -161,18 +162,19 @@ public final class StreamStateMachine implements ReplicatedStateMachine<StreamEn
             return reply;
         }
         if (command instanceof Configure configure) {
-            return create(number, configure, batch, effects);
+            return create(number, configure, entry.rules(), batch, effects);
         }
         return new StreamReply.UnknownStream();
     }
 
-    private StreamReply create(int number, Configure command, WriteBatch batch, List<StreamEffect> effects) {
+    private StreamReply create(
+            int number, Configure command, ApplyVersion rules, WriteBatch batch, List<StreamEffect> effects) {
         long droppedAt = GroupRows.droppedAtRevision(batch);
         if (command.metaRevision() < droppedAt) {
             return new StreamReply.Refused(JetStreamApiError.STREAM_INVALID_CONFIG.with("revision "
                     + command.metaRevision() + " is older than " + droppedAt + ", at which a stream was dropped"));
         }
-        streams.create(number, command, batch, effects);
+        streams.create(number, command, rules, batch, effects);
         return new StreamReply.Done();
     }
 

@@ -14,15 +14,21 @@ import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatus;
 import io.tidemark.stream.leader.ReferenceStream.Draft;
 import io.tidemark.stream.model.StreamState;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.ConsumerConfig.Start;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.StreamLimits;
+import io.tidemark.stream.model.message.ChainHead;
+import io.tidemark.stream.model.message.ChainLink;
 import io.tidemark.stream.model.message.MessageBlock;
+import io.tidemark.stream.model.message.StoredMessage;
 import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.ChainRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -110,6 +116,10 @@ final class ModelRun {
     void purge(String filter, long before, long keep) {
         long purged = 0;
         FrameOperation.Purge next = FrameOperation.Purge.inSteps(filter, before, keep);
+        if (ChainRules.isChained(model.config) && !filter.isEmpty() && !filter.equals(">")) {
+            assertThat(outcome(next)).isInstanceOf(FrameOutcome.Declined.class);
+            return;
+        }
         while (next != null) {
             FrameOutcome.Purged part = (FrameOutcome.Purged) outcome(next);
             purged += part.count();
@@ -122,6 +132,11 @@ final class ModelRun {
         List<Long> there = List.copyOf(model.messages.keySet());
         if (!there.isEmpty()) {
             long sequence = there.get(pick % there.size());
+            if (ChainRules.isChained(model.config) && sequence != there.get(0)) {
+                assertThat(outcome(new FrameOperation.Delete(sequence, Erase.UNLINK)))
+                        .isInstanceOf(FrameOutcome.Declined.class);
+                return;
+            }
             assertThat(outcome(new FrameOperation.Delete(sequence, Erase.UNLINK)))
                     .isInstanceOf(FrameOutcome.Deleted.class);
             model.delete(sequence);
@@ -249,6 +264,9 @@ final class ModelRun {
         try (View view = stream.group.localView()) {
             StreamReader reader = new StreamReader(view, LeaderHarness.STREAM);
             StreamState state = reader.state();
+            if (ChainRules.isChained(model.config)) {
+                compareChain(view);
+            }
             assertThat(stream.stored()).as("messages").isEqualTo(List.copyOf(model.messages.keySet()));
             assertThat(state.messages()).as("count").isEqualTo(model.messages.size());
             assertThat(state.firstSequence()).as("first sequence").isEqualTo(model.firstSequence());
@@ -329,5 +347,22 @@ final class ModelRun {
         return String.format(
                 "delivered %d/%d, floor %d/%d, ack pending %d, redelivered %d, waiting %d, pending %d",
                 java.util.Arrays.stream(numbers).boxed().toArray());
+    }
+
+    private void compareChain(View view) {
+        ChainHead last = null;
+        for (long sequence : model.messages.keySet()) {
+            StoredMessage message = Objects.requireNonNull(new StreamReader(view, LeaderHarness.STREAM).find(sequence));
+            ChainLink link = Objects.requireNonNull(ChainLink.of(message.headers()));
+            assertThat(link.compute(sequence, message.timeNanos(), Bytes.utf8(message.subject()), message.payload()))
+                    .isEqualTo(link.hash());
+            if (last != null && last.sequence() == sequence - 1) {
+                assertThat(link.previous()).as("link of " + sequence).isEqualTo(last.hash());
+            }
+            last = new ChainHead(sequence, link.hash());
+        }
+        if (last != null && last.sequence() == model.lastSequence) {
+            assertThat(ChainRow.read(view, LeaderHarness.STREAM)).isEqualTo(last);
+        }
     }
 }

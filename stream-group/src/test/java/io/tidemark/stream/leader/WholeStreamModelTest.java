@@ -1,6 +1,7 @@
 package io.tidemark.stream.leader;
 
 import io.tidemark.stream.leader.ModelRun.Pace;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Discard;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
@@ -9,6 +10,7 @@ import io.tidemark.stream.model.config.StreamConfig.StreamPermissions;
 import io.tidemark.stream.model.config.StreamFeatures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,12 +89,18 @@ final class WholeStreamModelTest {
         return fewest;
     }
 
+    /** Every tenth stream has a hash chain, which must link the messages whatever removes some of them. */
     private static StreamConfig config(long seed) {
         SplittableRandom random = new SplittableRandom(-seed);
         Retention retention = RETENTIONS.get(random.nextInt(RETENTIONS.size()));
         Discard discard = random.nextInt(5) == 0 ? Discard.NEW : Discard.OLD;
         StreamConfig config = TestConfigs.stream(
                 retention, new StreamLimits(-1, -1, -1, 0, -1, -1, discard, false), 5 * LeaderHarness.SECOND);
+        if (seed % 10 == 9) {
+            return TestConfigs.stream(Retention.LIMITS, config.limits(), config.duplicateWindowNanos())
+                    .withPermissions(new StreamPermissions(false, false, false, true, false, false, true, true))
+                    .withMetadata(Map.of(ChainRules.KEY, "sha256"));
+        }
         long markerTtlNanos = random.nextInt(4) == 0 ? 3 * LeaderHarness.SECOND : 0;
         return config.withPermissions(new StreamPermissions(false, false, false, true, false, false, true, true))
                 .withFeatures(new StreamFeatures(

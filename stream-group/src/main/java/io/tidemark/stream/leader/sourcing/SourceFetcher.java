@@ -13,6 +13,7 @@ import io.tidemark.stream.leader.context.LeaderScope;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.message.ChainLink;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.message.SourceHeader;
@@ -285,7 +286,10 @@ final class SourceFetcher {
         MessageBlock.Builder builder = new MessageBlock.Builder(PAGE_BYTES);
         List<SequenceRange> places = new ArrayList<>();
         for (StoredMessage message : messages) {
-            Bytes headers = HeaderBlock.without(message.headers(), SourceFetcher::isOfItsPublish);
+            // The hash of a message from a tamper-evident stream covers all its headers.
+            Bytes headers = ChainLink.of(message.headers()) != null
+                    ? message.headers()
+                    : HeaderBlock.without(message.headers(), SourceFetcher::isOfItsPublish);
             builder.add(Bytes.utf8(subject(message)), headers, message.payload())
                     .at(message.timeNanos());
             SequenceRange last = places.isEmpty() ? null : places.get(places.size() - 1);

@@ -136,6 +136,7 @@ public final class StreamConfigRules {
                 .or(() -> StreamFeatureRules.transform(filled))
                 .or(() -> placement(request, filled, limits))
                 .or(() -> StreamFeatureRules.republish(filled))
+                .or(() -> ChainRules.check(filled))
                 .or(() -> accountLimits(filled, limits))
                 .or(() -> StreamOriginRules.filters(filled.origins()))
                 .<Checked<StreamConfig>>map(Checked.Refused::new)
@@ -169,7 +170,7 @@ public final class StreamConfigRules {
                 raw.compression(),
                 permissions,
                 raw.consumerLimits(),
-                ApiLevel.stored(raw.metadata(), StreamFeatureRules.requiredLevel(permissions, raw.features())),
+                ApiLevel.stored(ChainRules.stored(raw), StreamFeatureRules.requiredLevel(permissions, raw.features())),
                 StreamFeatureRules.fill(raw),
                 raw.origins(),
                 raw.placement());

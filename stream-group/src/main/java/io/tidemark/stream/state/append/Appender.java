@@ -15,6 +15,7 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.Text;
 import io.tidemark.stream.model.ZoneOffsets;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.ChainHead;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.subject.Subject;
 import io.tidemark.stream.state.append.Overlay.Touched;
@@ -26,6 +27,7 @@ import io.tidemark.stream.state.removal.Eviction;
 import io.tidemark.stream.state.removal.IncrementalRemoval;
 import io.tidemark.stream.state.removal.Removal;
 import io.tidemark.stream.state.table.BlockInfo;
+import io.tidemark.stream.state.table.ChainRow;
 import io.tidemark.stream.state.table.DueTable;
 import io.tidemark.stream.state.table.Limits;
 import io.tidemark.stream.state.table.StagedBatches;
@@ -63,6 +65,9 @@ public final class Appender {
     private final boolean isRepublished;
     /** The number of leading messages in the frame that fit within the account's storage limit. */
     private int hasRoomFor = Integer.MAX_VALUE;
+
+    /** Whether the messages keep the sequences that they had in another stream or a backup. */
+    private boolean isPlacing;
 
     private long firstAccepted;
     private int accepted;
@@ -208,6 +213,7 @@ public final class Appender {
     public @Nullable MessageOutcome place(List<SequenceRange> places, long lastSequence, boolean heedsLimits) {
         expireIdsOfCopies();
         Counters.noteRestored(content, batch, frame);
+        isPlacing = true;
         MessageOutcome refused = null;
         MessageBlock.Walk walk = frame.walk();
         for (SequenceRange range : places) {
@@ -411,6 +417,12 @@ public final class Appender {
         long ttlNanos = form.ttlNanos(headers);
         BigInteger sum = form.counterAfter(walk, into, headers);
         Rewritten changed = form.rewrite(walk, into, headers, ttlNanos);
+        ChainHead head = content.chainHead;
+        if (head != null && isPlacing) {
+            form.restored(head, walk, sequence);
+        } else if (head != null) {
+            changed = form.chained(head, walk, changed, sequence, timeNanos);
+        }
         if (sum != null) {
             exceptions.add(new MessageOutcome.Counted(walk.index(), sum.toString()));
         }
@@ -492,6 +504,9 @@ public final class Appender {
             removal.commit(Cause.PURGE);
         }
         evict();
+        if (content.chainHead != null && accepted > 0) {
+            ChainRow.write(batch, content.stream, content.chainHead);
+        }
         content.dedup.flush(batch, position.timeNanos());
         content.due.announce(effects);
         long batchesExpireAt = content.batches.expiresAtNanos();

@@ -10,6 +10,7 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.Text;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Discard;
+import io.tidemark.stream.model.message.ChainLink;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.subject.Subject;
@@ -177,7 +178,7 @@ public final class PublishValidator {
 
     private @Nullable MessageOutcome validateHeaders(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         int index = walk.index();
-        if (walk.headerSize() > MAX_HEADER_BYTES) {
+        if (walk.headerSize() > MAX_HEADER_BYTES - (content.chainHead == null ? 0 : ChainLink.SIZE)) {
             return refused(index, JetStreamApiError.HEADERS_TOO_LARGE);
         }
         if (headers == PublishHeaders.NONE) {

@@ -6,6 +6,8 @@ import io.tidemark.storage.Reads;
 import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.ChainHead;
+import io.tidemark.stream.model.message.ChainLink;
 import io.tidemark.stream.model.message.HeaderBlock;
 import io.tidemark.stream.model.message.MessageBlock;
 import io.tidemark.stream.model.message.SourceHeader;
@@ -117,6 +119,28 @@ final class StoredForm {
                 && payload.size() == walk.payloadSize()
                 && subject.subject.equals(walk.subjectBytes());
         return isSame ? null : new Rewritten(subject.subject, stored, payload);
+    }
+
+    /**
+     * Adds the hashes of a tamper-evident stream, as the last change, and advances its head.
+     *
+     * @param changed the result of {@link #rewrite}
+     */
+    Rewritten chained(
+            ChainHead head, MessageBlock.Walk walk, @Nullable Rewritten changed, long sequence, long timeNanos) {
+        Rewritten plain =
+                changed != null ? changed : new Rewritten(walk.subjectBytes(), walk.headers(), walk.payload());
+        ChainLink link = ChainLink.after(head.hash(), sequence, timeNanos, plain.subject, plain.headers, plain.payload);
+        content.chainHead = new ChainHead(sequence, link.hash());
+        return new Rewritten(plain.subject, link.headers(), plain.payload);
+    }
+
+    /** A restored message keeps its hashes, so that a changed backup doesn't become a valid stream. */
+    void restored(ChainHead head, MessageBlock.Walk walk, long sequence) {
+        ChainLink link = ChainLink.of(walk.headers());
+        if (link != null && sequence > head.sequence()) {
+            content.chainHead = new ChainHead(sequence, link.hash());
+        }
     }
 
     /** Replaces the incoming message's counter sources header, which describes a different counter. */

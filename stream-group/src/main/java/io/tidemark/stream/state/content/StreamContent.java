@@ -5,6 +5,7 @@ import io.tidemark.storage.BytesReader;
 import io.tidemark.storage.Reads;
 import io.tidemark.stream.command.ApplyVersion;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.ChainHead;
 import io.tidemark.stream.model.message.StoredMessage;
 import io.tidemark.stream.model.subject.Subject;
 import io.tidemark.stream.model.subject.SubjectFilter;
@@ -12,6 +13,7 @@ import io.tidemark.stream.model.subject.SubjectMapper;
 import io.tidemark.stream.model.subject.SubjectTransform;
 import io.tidemark.stream.state.read.PendingDeletes;
 import io.tidemark.stream.state.table.BlockLog;
+import io.tidemark.stream.state.table.ChainRow;
 import io.tidemark.stream.state.table.DedupWindow;
 import io.tidemark.stream.state.table.DueTable;
 import io.tidemark.stream.state.table.StagedBatches;
@@ -52,6 +54,10 @@ public final class StreamContent {
     public long subjectsToSearch;
 
     public StreamConfig config;
+
+    /** Null unless the stream is tamper-evident. */
+    public @Nullable ChainHead chainHead;
+
     /** No message below this sequence is subject to {@code max_age}. */
     public long agedFrom = 1;
 
@@ -110,6 +116,7 @@ public final class StreamContent {
     /** Loads the stored state. */
     public void open(Reads reads) {
         batches.open(reads);
+        chainHead = ChainRow.read(reads, stream);
         Bytes aged = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.AGED_ROW));
         agedFrom = aged == null ? 1 : new BytesReader(aged).i64();
     }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *                   7, source key                           SourcePositions
  *                   8                                       the log time (8) at which the stream left the group
  *                   9                                       next and last sequence (8, 8) of a TtlScan
+ *                   10                                      ChainRow, as text
  *                   32                                      progress of the subject index cleanup, see IndexSweep
  *                   33                                      PurgeRequests
  *   stream_state    under the reserved stream number 0: GroupRows
@@ -84,6 +85,7 @@ public final class StreamTables {
     static final int SOURCE_ROW = 7;
     public static final int LEFT_ROW = 8;
     public static final int TTL_SCAN_ROW = 9;
+    static final int CHAIN_ROW = 10;
     public static final int SWEEP_ROW = 32;
     static final int ASKED_PURGE_ROW = 33;
 
