@@ -254,7 +254,6 @@ CONFIGS = {
     "pedantic, window": {"pedantic": True, "max_age": SECOND},
     "pedantic, explicit": {"pedantic": True, "max_msgs": -1, "max_bytes": -1},
     "persist default": {"persist_mode": "default"},
-    "template owner": {"template_owner": "x"},
     "message ttl": {"allow_msg_ttl": True},
     "atomic batches": {"allow_atomic": True},
     "republish": {"republish": {"src": ">", "dest": "copy.>"}},
@@ -1297,7 +1296,6 @@ case(
     fast("d.a", ("c.9.fail.1.0", WRONG), ("c.9.fail.2.2", None)),
     info(),
 )
-case("templates", *(call(f"$JS.API.STREAM.TEMPLATE.{verb}", seconds=0.1) for verb in ("CREATE.T", "NAMES", "INFO.T", "DELETE.T")))
 case(
     "advisories",
     sub("e", "$JS.EVENT.ADVISORY.STREAM.>"),

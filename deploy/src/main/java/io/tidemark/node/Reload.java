@@ -8,6 +8,7 @@ import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Limits;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,6 +199,11 @@ final class Reload {
         changed("max_memory_store", config -> config.jetStream().maxMemory());
         changed("max_file_store", config -> config.jetStream().maxFile());
         changed("server_tags", config -> config.jetStream().tags());
+        changed(
+                "templates",
+                config -> config.templates().all().stream()
+                        .map(StreamTemplate::name)
+                        .toList());
         changed("client_advertise", NodeConfig::clientAdvertise);
         changed(
                 "cluster no_advertise",

@@ -221,7 +221,8 @@ final class CommandIntake {
                 create.account(),
                 create.config(),
                 create.maxStreams(),
-                joins);
+                joins,
+                create.template());
         CompletableFuture<MetaResponse> answer =
                 proposed(member, command instanceof MetaCommand.Deduplicated once ? once.with(placed) : placed);
         if (needsGroup) {

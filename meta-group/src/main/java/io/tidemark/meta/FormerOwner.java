@@ -26,6 +26,14 @@ record FormerOwner(StreamId id, long lostAt) {
                     .map(tombstone -> new FormerOwner(tombstone.id(), 0))
                     .toList();
         }
+        if (command instanceof MetaCommand.DeleteTemplate delete) {
+            // The name of each of its streams begins with the template's.
+            return image.tombstones().values().stream()
+                    .filter(tombstone -> tombstone.held().account().equals(delete.account())
+                            && tombstone.held().name().startsWith(delete.name() + "_"))
+                    .map(tombstone -> new FormerOwner(tombstone.id(), 0))
+                    .toList();
+        }
         if (command instanceof MetaCommand.CreateStream create) {
             // The stream itself may be deleted by now, but it took nothing over from itself.
             return of(image, Holding.of(create.account(), create.config())).stream()

@@ -18,12 +18,14 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns clients' requests, which use names, into commands, and submits them through this node's meta group member.
@@ -60,11 +62,47 @@ final class MetaChanges implements MetaClient {
 
     @Override
     public CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams) {
+        return createStream(account, config, maxStreams, null);
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> createStream(StreamTemplate template, StreamConfig config, int maxStreams) {
+        return createStream(
+                template.account(),
+                StreamTemplate.ownedBy(template.name(), config),
+                maxStreams,
+                new MetaCommand.CreateStream.FromTemplate(template.id(), template.maxStreams()));
+    }
+
+    private CompletableFuture<MetaReply> createStream(
+            String account,
+            StreamConfig config,
+            int maxStreams,
+            MetaCommand.CreateStream.@Nullable FromTemplate template) {
         String id = randomId();
         return member.submit(once(
                 id,
                 new MetaCommand.CreateStream(
-                        new StreamId(id), GroupId.drawn(random), List.of(), account, config, maxStreams, null)));
+                        new StreamId(id),
+                        GroupId.drawn(random),
+                        List.of(),
+                        account,
+                        config,
+                        maxStreams,
+                        null,
+                        template)));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> createTemplate(StreamTemplate template) {
+        String id = randomId();
+        return member.submit(once(id, new MetaCommand.CreateTemplate(template.withId(id))));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteTemplate(StreamTemplate template) {
+        return member.submit(
+                once(randomId(), new MetaCommand.DeleteTemplate(template.account(), template.name(), template.id())));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -41,6 +42,15 @@ public interface MetaClient {
 
     /** Places and creates a stream. The config must be complete and already validated in isolation. */
     CompletableFuture<MetaReply> createStream(String account, StreamConfig config, int maxStreams);
+
+    /** Like {@link #createStream}, for a stream that the template owns. */
+    CompletableFuture<MetaReply> createStream(StreamTemplate template, StreamConfig config, int maxStreams);
+
+    /** Stores the template under a new id. The cluster must have {@link StreamTemplate#FEATURE_LEVEL}. */
+    CompletableFuture<MetaReply> createTemplate(StreamTemplate template);
+
+    /** Deletes a stored template and its streams. */
+    CompletableFuture<MetaReply> deleteTemplate(StreamTemplate template);
 
     /** Validates the change against the current state, and applies it. */
     default CompletableFuture<MetaReply> updateStream(String account, StreamConfig config) {

@@ -18,6 +18,10 @@ final class OfflineStreams {
 
     /** @param live names of the reachable nodes */
     static boolean isChanged(MetaImage image, Set<String> live, MetaCommand command) {
+        if (command instanceof MetaCommand.DeleteTemplate delete) {
+            return image.streams().ofTemplate(delete.account(), delete.name()).values().stream()
+                    .anyMatch(stream -> isChanged(image, live, new MetaCommand.DeleteStream(stream.id())));
+        }
         Replicas replicas = changedStream(command)
                 .flatMap(image::stream)
                 .map(StreamAssignment::replicas)

@@ -22,10 +22,10 @@ class StoreFormatTest {
     @Test
     void directoryWithoutAFormatGetsTheCurrentFormat() throws IOException {
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
+        assertThat(text()).isEqualTo("format=8\nlowest_reader=8\n");
 
         StoreFormat.enter(directory);
-        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
+        assertThat(text()).isEqualTo("format=8\nlowest_reader=8\n");
     }
 
     @Test
@@ -34,28 +34,28 @@ class StoreFormatTest {
 
         StoreFormat.enter(directory);
 
-        assertThat(text()).isEqualTo("format=7\nlowest_reader=7\n");
+        assertThat(text()).isEqualTo("format=8\nlowest_reader=8\n");
     }
 
     @Test
     void newerFormatIsRefusedWithBothNumbers() throws IOException {
-        Files.writeString(directory.resolve("format"), "format=9\nlowest_reader=8\n");
+        Files.writeString(directory.resolve("format"), "format=10\nlowest_reader=9\n");
 
         assertThatThrownBy(() -> StoreFormat.enter(directory))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("has format 9")
-                .hasMessageContaining("format 8 and later")
-                .hasMessageContaining("this build has format 7");
-        assertThat(text()).startsWith("format=9");
+                .hasMessageContaining("has format 10")
+                .hasMessageContaining("format 9 and later")
+                .hasMessageContaining("this build has format 8");
+        assertThat(text()).startsWith("format=10");
     }
 
     @Test
     void newerFormatThatThisBuildCanReadIsLeftUnchanged() throws IOException {
-        Files.writeString(directory.resolve("format"), "format=8\nlowest_reader=3\n");
+        Files.writeString(directory.resolve("format"), "format=9\nlowest_reader=3\n");
 
         StoreFormat.enter(directory);
 
-        assertThat(text()).startsWith("format=8");
+        assertThat(text()).startsWith("format=9");
     }
 
     @ParameterizedTest

@@ -14,6 +14,8 @@ import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
 import io.tidemark.gateway.api.request.RequestLimit;
 import io.tidemark.gateway.api.request.StreamIndex;
 import io.tidemark.gateway.api.request.Tokens;
+import io.tidemark.gateway.api.template.TemplateApi;
+import io.tidemark.gateway.api.template.TemplateCatalog;
 import io.tidemark.gateway.json.JsonBody;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
@@ -55,6 +57,8 @@ public final class ApiRouter {
     private final ApiCounters counters = new ApiCounters();
     private final Advisories advisories;
     private final AccountApi accounts;
+    private final TemplateCatalog catalog;
+    private final TemplateApi templates;
     private final StreamApi streams;
     private final ConsumerApi consumers;
     private final MessageApi messages;
@@ -78,7 +82,9 @@ public final class ApiRouter {
         this.advisories = new Advisories(services.replies(), services.server(), services.nowNanos());
         StatusFetcher descriptions = new StatusFetcher(services);
         this.accounts = new AccountApi(services, index, descriptions, counters);
-        this.streams = new StreamApi(services, index, descriptions, advisories);
+        this.catalog = new TemplateCatalog(services.meta()::image);
+        this.templates = new TemplateApi(services.meta(), catalog, advisories);
+        this.streams = new StreamApi(services, index, descriptions, advisories, templates);
         this.consumers = new ConsumerApi(services, index, descriptions, advisories);
         this.messages = new MessageApi(services, index);
         this.backups = new BackupApi(services, index, descriptions, advisories);
@@ -110,6 +116,10 @@ public final class ApiRouter {
     /** Whether the account may use no part of the API: it has no JetStream, and isn't the system account. */
     public boolean isDisabledFor(String account) {
         return !services.accounts().isEnabled(account) && !services.accounts().isSystem(account);
+    }
+
+    public TemplateCatalog templates() {
+        return catalog;
     }
 
     /** The request counters, for monitoring. */
@@ -156,6 +166,29 @@ public final class ApiRouter {
         register("STREAM.MSG.DELETE", 1, 1, "stream_msg_delete_response", ErrorFields.NONE, online(messages::delete));
         register("STREAM.SNAPSHOT", 1, 1, "stream_snapshot_response", ErrorFields.NONE, backups::snapshot);
         register("STREAM.RESTORE", 1, 1, "stream_restore_response", ErrorFields.DELIVER_SUBJECT, backups::restore);
+        register(
+                "STREAM.TEMPLATE.CREATE", 1, 1, "stream_template_create_response", ErrorFields.NONE, templates::create);
+        register(
+                "STREAM.TEMPLATE.NAMES",
+                0,
+                0,
+                "stream_template_names_response",
+                ErrorFields.STREAM_NAMES,
+                current(templates::names));
+        register(
+                "STREAM.TEMPLATE.INFO",
+                1,
+                1,
+                "stream_template_info_response",
+                ErrorFields.NONE,
+                current(templates::info));
+        register(
+                "STREAM.TEMPLATE.DELETE",
+                1,
+                1,
+                "stream_template_delete_response",
+                ErrorFields.NONE,
+                current(templates::delete));
         register("STREAM.PEER.REMOVE", 1, 1, "stream_remove_peer_response", ErrorFields.NONE, clusters::removePeer);
         register("STREAM.PEER.EVACUATE", 1, 1, "stream_evacuate_peer_response", ErrorFields.NONE, clusters::removePeer);
         register(

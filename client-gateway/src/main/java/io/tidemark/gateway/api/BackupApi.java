@@ -1,5 +1,6 @@
 package io.tidemark.gateway.api;
 
+import io.tidemark.gateway.api.account.AccountReservations;
 import io.tidemark.gateway.api.advisory.Advisories;
 import io.tidemark.gateway.api.backup.RestoreJob;
 import io.tidemark.gateway.api.backup.SnapshotJob;
@@ -27,6 +28,7 @@ import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.StreamConfigRules;
 import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.config.StreamTemplate;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 import java.util.Map;
@@ -149,7 +151,7 @@ final class BackupApi {
         }
         advisories.snapshotCreated(call.request(), call.streamName(), status.state());
         ApiResponse answer = call.success(json -> {
-            StreamConfigJson.write(json, status.config());
+            StreamConfigJson.write(json, StreamTemplate.ownedBy("", status.config()));
             StreamInfoJson.writeState(json, status.state(), Map.of(), List.of(), status.consumerCount());
         });
         // Clients subscribe to the chunks only after they receive the response.
@@ -179,7 +181,7 @@ final class BackupApi {
             return call.with(
                     StreamConfigRules.completeUpdate(request.config(), limits.server()),
                     config -> call.with(StreamConfigRules.completeNew(request.hidden(), limits.server()), hidden -> {
-                        if (StreamApi.hasTooManyConsumers(limits, config)) {
+                        if (AccountReservations.hasTooManyConsumers(limits, config)) {
                             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
                         }
                         Optional<Rejected> tooEarly = ChainRules.checkNew(

@@ -10,6 +10,7 @@ import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
 import io.tidemark.gateway.api.request.ListPage;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.api.request.StreamIndex;
+import io.tidemark.gateway.api.template.TemplateApi;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.api.PagedRequestJson;
 import io.tidemark.gateway.json.api.PurgeRequestJson;
@@ -32,6 +33,7 @@ import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfigRequest;
 import io.tidemark.stream.model.config.StreamConfigRules;
 import io.tidemark.stream.model.config.StreamOriginRules;
+import io.tidemark.stream.model.config.StreamTemplate;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.Collection;
 import java.util.List;
@@ -52,8 +54,15 @@ final class StreamApi {
     private final StatusFetcher descriptions;
     private final Advisories advisories;
     private final ClusterViews clusters;
+    private final TemplateApi templates;
 
-    StreamApi(ApiServices services, StreamIndex index, StatusFetcher descriptions, Advisories advisories) {
+    StreamApi(
+            ApiServices services,
+            StreamIndex index,
+            StatusFetcher descriptions,
+            Advisories advisories,
+            TemplateApi templates) {
+        this.templates = templates;
         this.services = services;
         this.index = index;
         this.descriptions = descriptions;
@@ -94,7 +103,9 @@ final class StreamApi {
                 if (!config.name().equals(call.streamName())) {
                     return call.refused(JetStreamApiError.STREAM_NAME_MISMATCH);
                 }
-                return call.with(besideOthers(call, request, config), complete -> update(call, limits, complete));
+                return call.with(
+                        besideOthers(call, request, config),
+                        complete -> update(call, limits, StreamTemplate.ownedBy("", complete)));
             });
         });
     }
@@ -163,8 +174,13 @@ final class StreamApi {
                         : call.refused(reply));
     }
 
-    /** System account only. Deletes all streams of the call's account, in batches. */
+    /** System account only. Deletes all stored templates of the call's account, and then its streams in batches. */
     CompletableFuture<ApiResponse> deleteAll(ApiCall call) {
+        return StatusFetcher.afterCommit(templates.deleteAll(call.account()))
+                .thenCompose(deleted -> deleteStreams(call));
+    }
+
+    private CompletableFuture<ApiResponse> deleteStreams(ApiCall call) {
         List<StreamAssignment> all = List.copyOf(index.all(call.account()));
         CompletableFuture<MetaReply> done = CompletableFuture.completedFuture(new MetaReply.Done(0));
         for (int first = 0; first < all.size(); first += DELETES_AT_ONCE) {
@@ -242,21 +258,16 @@ final class StreamApi {
     }
 
     private CompletableFuture<ApiResponse> create(ApiCall call, AccountLimits limits, StreamConfig config) {
-        if (hasTooManyConsumers(limits, config)) {
+        if (AccountReservations.hasTooManyConsumers(limits, config)) {
             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
-        }
-        Optional<Rejected> tooEarly =
-                ChainRules.checkNew(config, services.meta().image().featureLevel());
-        if (tooEarly.isPresent()) {
-            return call.refused(tooEarly.get());
         }
         Collection<StreamAssignment> present = index.all(call.account());
         boolean isNew = index.find(call.account(), config.name()) == null;
-        if (isNew && !AccountReservations.mayHaveAnother(limits, present)) {
-            return call.refused(JetStreamApiError.MAXIMUM_STREAMS);
-        }
-        if (isNew && !AccountReservations.haveRoomForNew(limits, present, config)) {
-            return call.refused(StoreLimits.exceeded(config.storage()));
+        Optional<Rejected> refusal = ChainRules.checkNew(
+                        config, services.meta().image().featureLevel())
+                .or(() -> isNew ? AccountReservations.refuseNew(limits, present, config) : Optional.empty());
+        if (refusal.isPresent()) {
+            return call.refused(refusal.get());
         }
         return services.meta()
                 .createStream(call.account(), config, AccountReservations.maxStreams(limits, present))
@@ -277,22 +288,20 @@ final class StreamApi {
         });
     }
 
-    static boolean hasTooManyConsumers(AccountLimits limits, StreamConfig config) {
-        return limits.maxConsumers() > 0 && config.limits().maxConsumers() > limits.maxConsumers();
-    }
-
     /** True if raising the replica count moves the stream into the tier of these limits. */
     private static boolean isRaised(AccountLimits limits, StreamConfig known, StreamConfig config) {
         return config.replicas() > known.replicas() && limits.weight(known.replicas()) == 0;
     }
 
     private CompletableFuture<ApiResponse> update(ApiCall call, AccountLimits limits, StreamConfig config) {
-        if (hasTooManyConsumers(limits, config)) {
+        if (AccountReservations.hasTooManyConsumers(limits, config)) {
             return call.refused(JetStreamApiError.MAXIMUM_CONSUMERS);
         }
         Collection<StreamAssignment> present = index.all(call.account());
         StreamAssignment known = index.find(call.account(), config.name());
-        Optional<Rejected> fixed = known == null ? Optional.empty() : ChainRules.checkUpdate(known.config(), config);
+        Optional<Rejected> fixed = known == null
+                ? Optional.empty()
+                : ChainRules.checkUpdate(known.config(), config).or(() -> templates.refuseUpdate(known));
         if (fixed.isPresent()) {
             return call.refused(fixed.get());
         }

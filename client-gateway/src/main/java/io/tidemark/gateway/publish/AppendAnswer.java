@@ -3,6 +3,7 @@ package io.tidemark.gateway.publish;
 import io.tidemark.gateway.publish.StreamAppender.Appended;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -55,6 +56,9 @@ final class AppendAnswer implements FrameAnswer {
     public void applied(FrameOutcome outcome) {
         if (outcome instanceof FrameOutcome.Appended appended) {
             appended(appended);
+        } else if (outcome instanceof FrameOutcome.Declined declined
+                && declined.reason().error() == JetStreamApiError.STREAM_NOT_FOUND) {
+            notFound(declined.reason().equals(StreamCommand.CloseIfUnused.CLOSED));
         } else if (outcome instanceof FrameOutcome.Declined declined) {
             refuseAll(declined.reason());
         } else {
@@ -127,9 +131,23 @@ final class AppendAnswer implements FrameAnswer {
     }
 
     private void routeAgain(int index) {
-        MessageBlock.Walk walk = block.get(0).walkTo(index);
-        batcher.routeAgain(
-                account, new Appended(walk.subject(), replies.get(index), walk.headers(), walk.payload(), attempt + 1));
+        batcher.routeAgain(account, again(block.get(0).walkTo(index)));
+    }
+
+    private Appended again(MessageBlock.Walk walk) {
+        return new Appended(walk.subject(), replies.get(walk.index()), walk.headers(), walk.payload(), attempt + 1);
+    }
+
+    /** The stream is closed or deleted. If it came from a template, the messages go to the next stream of their subject. */
+    private void notFound(boolean isClosed) {
+        if (!stream.isFromTemplate() || replies.stream().anyMatch(FastBatches::isOne)) {
+            refuseAll(JetStreamApiError.STREAM_NOT_FOUND.rejected());
+            return;
+        }
+        MessageBlock.Walk walk = block.get(0).walk();
+        while (walk.next()) {
+            batcher.takeBack(stream, isClosed, account, again(walk));
+        }
     }
 
     void refuseAll(Rejected reason) {
@@ -155,6 +173,6 @@ final class AppendAnswer implements FrameAnswer {
 
     @Override
     public void streamGone() {
-        refuseAll(JetStreamApiError.STREAM_NOT_FOUND.rejected());
+        notFound(false);
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Batches one event loop's messages for streams into frames. {@link #flush} sends the messages from a burst of reads;
@@ -44,6 +45,7 @@ public final class AppendBatcher {
     private final HeapBudget.Share memory;
     private final Map<Integer, StreamAppender> appenders = new HashMap<>();
     private final Set<StreamAppender> toFlush = new LinkedHashSet<>();
+    private final AwaitedStreams awaited;
     private long lastProposer;
     private int sweepAtSize = SWEEP_SIZE;
 
@@ -68,6 +70,7 @@ public final class AppendBatcher {
         this.router = router;
         this.acks = acks;
         this.memory = memory;
+        awaited = new AwaitedStreams(router::streamCreator, tasks, memory, this::release);
     }
 
     /**
@@ -78,19 +81,71 @@ public final class AppendBatcher {
      */
     public boolean append(StreamTarget stream, RouteCache account, Message message) {
         Bytes headers = message.headers().isEmpty() ? Bytes.EMPTY : NatsHeaders.withoutStatus(message.headers());
-        if (FastBatches.isOne(message.reply()) && !stream.noAck()) {
-            String level = HeaderBlock.value(headers, ApiLevel.REQUIRED_HEADER);
-            if (level != null && !ApiLevel.isOffered(level)) {
-                acks.fastBatches().abandon(stream, message.reply());
-                acks.refused(account, message.reply(), stream.name(), JetStreamApiError.REQUIRED_API_LEVEL.rejected());
-                return true;
-            }
-            if (!acks.fastBatches().take(stream, account, message.reply(), tasks.nanoTime())) {
-                return true;
-            }
-            headers = level == null ? headers : HeaderBlock.remove(headers, ApiLevel.REQUIRED_HEADER);
+        return admit(stream, account, new Appended(message.subject(), message.reply(), headers, message.payload(), 0));
+    }
+
+    /** Takes a message that no stream has seen yet. */
+    private boolean admit(StreamTarget stream, RouteCache account, Appended message) {
+        if (stream.isTemplate() || awaited.holds(account, message.subject())) {
+            return await(stream, account, message);
         }
-        return append(stream, account, new Appended(message.subject(), message.reply(), headers, message.payload(), 0));
+        if (!FastBatches.isOne(message.reply()) || stream.noAck()) {
+            return append(stream, account, message);
+        }
+        String level = HeaderBlock.value(message.headers(), ApiLevel.REQUIRED_HEADER);
+        if (level != null && !ApiLevel.isOffered(level)) {
+            acks.fastBatches().abandon(stream, message.reply());
+            acks.refused(account, message.reply(), stream.name(), JetStreamApiError.REQUIRED_API_LEVEL.rejected());
+            return true;
+        }
+        Bytes headers =
+                level == null ? message.headers() : HeaderBlock.remove(message.headers(), ApiLevel.REQUIRED_HEADER);
+        return !acks.fastBatches().take(stream, account, message.reply(), tasks.nanoTime())
+                || append(
+                        stream,
+                        account,
+                        new Appended(
+                                message.subject(), message.reply(), headers, message.payload(), message.attempt()));
+    }
+
+    private boolean await(StreamTarget stream, RouteCache account, Appended message) {
+        if (!awaited.hasRoom()) {
+            refuse(stream, account, message, JetStreamApiError.TOO_MANY_REQUESTS.rejected());
+            return true;
+        }
+        awaited.add(stream, account, message);
+        return !awaited.isFilling();
+    }
+
+    /** Routes a message again that has waited for a template's stream. */
+    private void release(StreamTarget waitedFor, RouteCache account, Appended message, @Nullable Rejected refusal) {
+        List<StreamTarget> streams = refusal == null ? router.streams(account, message.subject()) : List.of();
+        if (streams.isEmpty() || message.attempt() >= MAX_ATTEMPTS) {
+            JetStreamApiError error =
+                    streams.isEmpty() ? JetStreamApiError.STREAM_NOT_FOUND : JetStreamApiError.SYSTEM_UNAVAILABLE;
+            refuse(waitedFor, account, message, refusal == null ? error.rejected() : refusal);
+            return;
+        }
+        for (StreamTarget stream : streams) {
+            int attempt = message.attempt() + (stream.isTemplate() ? 1 : 0);
+            admit(
+                    stream,
+                    account,
+                    new Appended(message.subject(), message.reply(), message.headers(), message.payload(), attempt));
+        }
+        tasks.execute(this::flush);
+    }
+
+    /** Takes back a message whose stream was closed or deleted. Its template may create another stream. */
+    void takeBack(StreamTarget stream, boolean isClosed, RouteCache account, Appended message) {
+        awaited.returned(stream, isClosed, account, message);
+    }
+
+    /** Like {@link #reject}, for a message that is not yet part of a batch with flow control. */
+    private void refuse(StreamTarget stream, RouteCache account, Appended message, Rejected reason) {
+        if (!message.reply().isEmpty() && !stream.noAck()) {
+            acks.refused(account, message.reply(), stream.name(), reason);
+        }
     }
 
     private boolean append(StreamTarget stream, RouteCache account, Appended message) {
@@ -132,13 +187,25 @@ public final class AppendBatcher {
      * Calls {@code resume} on the loop when the stream has room again, or is stalled and will reject messages instead.
      */
     public void whenRoom(StreamTarget stream, Runnable resume) {
-        appender(stream.number()).whenRoom(resume);
+        if (awaited.isFilling()) {
+            awaited.whenRoom(resume);
+        } else {
+            appender(stream.number()).whenRoom(resume);
+        }
     }
 
     /** Completes, on the loop, once the stream has answered the messages that were added so far. */
     public CompletableFuture<?> answered(int stream) {
+        if (stream == StreamTarget.TEMPLATE) {
+            return awaited.released((account, subject) -> answered(router.streams(account, subject)));
+        }
         StreamAppender appender = appenders.get(stream);
         return appender == null ? CompletableFuture.completedFuture(null) : appender.answered();
+    }
+
+    private CompletableFuture<?> answered(List<StreamTarget> streams) {
+        return CompletableFuture.allOf(
+                streams.stream().map(stream -> answered(stream.number())).toArray(CompletableFuture[]::new));
     }
 
     /** Sends the messages added so far. */
@@ -161,7 +228,11 @@ public final class AppendBatcher {
     void routeAgain(RouteCache account, Appended message) {
         if (message.attempt() < MAX_ATTEMPTS) {
             for (StreamTarget stream : router.streams(account, message.subject())) {
-                append(stream, account, message);
+                if (stream.isTemplate()) {
+                    await(stream, account, message);
+                } else {
+                    append(stream, account, message);
+                }
             }
             tasks.execute(this::flush);
         }

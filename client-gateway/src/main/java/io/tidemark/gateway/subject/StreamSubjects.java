@@ -6,14 +6,19 @@ import io.tidemark.gateway.subject.interest.SubjectTree;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.Streams;
+import io.tidemark.stream.model.config.StreamTemplate;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,12 @@ public final class StreamSubjects {
     private volatile Map<String, SubjectTree<StreamTarget>> byAccount = new ConcurrentHashMap<>();
     private volatile long generation;
     private volatile int featureLevel;
+
+    /** The templates by account. One matches only subjects that no stream captures. */
+    private volatile Map<String, SubjectTree<StreamTarget>> templates = Map.of();
+
+    private volatile StreamCreator creator = StreamCreator.NONE;
+
     /** The ack subjects of the streams' consumers, by account. */
     private volatile Map<String, Set<String>> acks = new ConcurrentHashMap<>();
 
@@ -58,6 +69,37 @@ public final class StreamSubjects {
             tell(before.get(number));
             tell(known.get(number));
         }
+    }
+
+    /** Replaces the templates. Call from the thread that calls {@link #update}. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    public void templates(List<StreamTemplate> all, StreamCreator newCreator) {
+        Map<String, SubjectTree<StreamTarget>> before = templates;
+        Map<String, SubjectTree<StreamTarget>> fresh = new HashMap<>();
+        for (StreamTemplate template : all) {
+            StreamTarget target = new StreamTarget(
+                    StreamTarget.TEMPLATE, template.name(), template.config().noAck());
+            SubjectTree<StreamTarget> tree = fresh.computeIfAbsent(template.account(), name -> new SubjectTree<>());
+            template.config().subjects().forEach(subject -> tree.add(subject, target));
+        }
+        creator = newCreator;
+        templates = fresh;
+        generation++;
+        for (Map<String, SubjectTree<StreamTarget>> trees : List.of(before, fresh)) {
+            trees.forEach((account, tree) -> tree.each((subject, target) -> {
+                whenChanged.accept(account, subject);
+                watchers.getOrDefault(account, List.of()).forEach(watcher -> watcher.accept(subject));
+            }));
+        }
+    }
+
+    StreamCreator creator() {
+        return creator;
+    }
+
+    /** The account's streams and its templates, as far as it has any. */
+    private Stream<SubjectTree<StreamTarget>> trees(String account) {
+        return Stream.of(byAccount, templates).map(trees -> trees.get(account)).filter(Objects::nonNull);
     }
 
     private static boolean isChanged(@Nullable StreamAssignment before, @Nullable StreamAssignment now) {
@@ -113,7 +155,8 @@ public final class StreamSubjects {
                 stream.number(),
                 stream.config().name(),
                 stream.config().noAck(),
-                stream.config().features().allowBatched());
+                stream.config().features().allowBatched(),
+                !StreamTemplate.ownerOf(stream.config()).isEmpty());
     }
 
     private void tell(@Nullable StreamAssignment stream) {
@@ -126,15 +169,6 @@ public final class StreamSubjects {
         }
     }
 
-    private static void each(@Nullable SubjectTree<StreamTarget> tree, Consumer<String> found) {
-        if (tree != null) {
-            tree.each((subject, stream) -> {
-                found.accept(subject);
-                found.accept(acks(stream));
-            });
-        }
-    }
-
     /** The wildcard for the ack subjects of the stream's consumers. */
     private static String acks(StreamTarget stream) {
         return ACKS + stream.name() + ".>";
@@ -142,12 +176,20 @@ public final class StreamSubjects {
 
     /** Visits the subjects of the account's streams and the ack subjects of their consumers. */
     void each(String account, Consumer<String> found) {
-        each(byAccount.get(account), found);
+        trees(account)
+                .forEach(tree -> tree.each((subject, stream) -> {
+                    found.accept(subject);
+                    if (!stream.isTemplate()) {
+                        found.accept(acks(stream));
+                    }
+                }));
     }
 
     /** Visits the stream subjects of all accounts. A subject of several streams is visited more than once. */
     void each(BiConsumer<String, String> found) {
-        byAccount.forEach((account, tree) -> tree.each((subject, stream) -> found.accept(account, subject)));
+        for (Map<String, SubjectTree<StreamTarget>> trees : List.of(byAccount, templates)) {
+            trees.forEach((account, tree) -> tree.each((subject, stream) -> found.accept(account, subject)));
+        }
     }
 
     /**
@@ -160,11 +202,8 @@ public final class StreamSubjects {
 
     /** True if exactly this subject is a stream's configured subject or its ack wildcard. */
     boolean isTaken(String account, String subject) {
-        SubjectTree<StreamTarget> tree = byAccount.get(account);
-        if (tree == null) {
-            return false;
-        }
-        return tree.holds(subject) || acks.getOrDefault(account, Set.of()).contains(subject);
+        return trees(account).anyMatch(tree -> tree.holds(subject))
+                || acks.getOrDefault(account, Set.of()).contains(subject);
     }
 
     /** Calls {@code onChange} with the subjects and the ack wildcard of each of the account's streams that changes. */
@@ -184,8 +223,7 @@ public final class StreamSubjects {
 
     /** See {@link SubjectTree#ignoresTokensFrom}. */
     boolean ignoreTokensFrom(int from, String account, String subject) {
-        SubjectTree<StreamTarget> tree = byAccount.get(account);
-        return tree == null || tree.ignoresTokensFrom(from, subject);
+        return trees(account).allMatch(tree -> tree.ignoresTokensFrom(from, subject));
     }
 
     /**
@@ -194,8 +232,20 @@ public final class StreamSubjects {
      */
     void match(String account, String subject, Consumer<? super StreamTarget> found) {
         SubjectTree<StreamTarget> tree = byAccount.get(account);
-        if (tree != null) {
-            tree.match(subject, found);
+        SubjectTree<StreamTarget> fallback = templates.get(account);
+        if (fallback == null) {
+            if (tree != null) {
+                tree.match(subject, found);
+            }
+            return;
         }
+        List<StreamTarget> targets = new ArrayList<>(1);
+        if (tree != null) {
+            tree.match(subject, targets::add);
+        }
+        if (targets.isEmpty()) {
+            fallback.match(subject, targets::add);
+        }
+        targets.forEach(found);
     }
 }

@@ -182,6 +182,10 @@ public final class SubjectRouter {
         return streams;
     }
 
+    public StreamCreator streamCreator() {
+        return streams.creator();
+    }
+
     /** The feature level of the cluster, as of the latest meta image. */
     public int featureLevel() {
         return streams.featureLevel();

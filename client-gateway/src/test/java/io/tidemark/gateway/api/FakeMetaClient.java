@@ -20,6 +20,7 @@ import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -285,5 +286,20 @@ public final class FakeMetaClient implements MetaClient {
         Rejected refusal = nextRefusal;
         nextRefusal = null;
         return CompletableFuture.completedFuture(refusal == null ? reply : new MetaReply.Refused(refusal));
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> createStream(StreamTemplate template, StreamConfig config, int maxStreams) {
+        throw new UnsupportedOperationException("templates are tested on whole nodes");
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> createTemplate(StreamTemplate template) {
+        throw new UnsupportedOperationException("templates are tested on whole nodes");
+    }
+
+    @Override
+    public CompletableFuture<MetaReply> deleteTemplate(StreamTemplate template) {
+        throw new UnsupportedOperationException("templates are tested on whole nodes");
     }
 }

@@ -16,6 +16,7 @@ import io.tidemark.gateway.api.request.FreeStorage;
 import io.tidemark.gateway.api.request.RequestLimit;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.api.request.StatusLine;
+import io.tidemark.gateway.api.template.TemplateStreams;
 import io.tidemark.gateway.route.RouteService;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.sourcing.NamedStreams;
@@ -107,6 +108,7 @@ public final class StoreStack implements AutoCloseable {
     private final StreamGroups groups;
     private final FollowerReads client;
     private final ApiRouter api;
+    private final TemplateSetup templates;
     private final Membership membership;
     private final Reconciler reconciler;
     private final ReplicaHealth health;
@@ -245,6 +247,13 @@ public final class StoreStack implements AutoCloseable {
             stores.update(image);
         });
         neighbours.watch(reconciler::wake);
+        templates = new TemplateSetup(
+                api.templates(),
+                new TemplateStreams(meta.client(), accounts, api.templates(), advisories, streamThreads),
+                gateway.streams(),
+                metaThread);
+        templates.configure(config.templates());
+        templates.start(meta, client, host);
     }
 
     private void serveRecovery(Routes routes, NodeIdentity identity, LeaderAdvisories advisories, SecureRandom random) {
@@ -478,10 +487,11 @@ public final class StoreStack implements AutoCloseable {
                 capacity());
     }
 
-    /** Applies the accounts, limits and tags of a reloaded configuration. */
+    /** Applies the accounts, templates, limits and tags of a reloaded configuration. */
     void reload(NodeConfig next, NodeFacts facts, NodeAddresses addresses) {
         config = next;
         accounts.update(next.authorization());
+        templates.configure(next.templates());
         groups.limits(facts.storeLimits(next.jetStream()));
         membership.reconfigure(setup(addresses));
     }

@@ -171,6 +171,7 @@ final class AccountKeys {
                                         "",
                                         "",
                                         (draft, value) -> draft.consumers = value.count()),
+                                used("templates", "", "", (draft, value) -> account.templates = value.list()),
                                 ignored("cluster_traffic", ""),
                                 used(
                                         "max_bytes_required/max_stream_bytes/max_bytes",

@@ -132,6 +132,7 @@ final class ConfigDraft {
         int maxBufferedMessages;
         long maxBufferedBytes;
         int maxRequests;
+        List<ConfigSection.Cell> templates = List.of();
     }
 
     /** The {@code cluster} block. */
@@ -185,6 +186,7 @@ final class ConfigDraft {
         boolean jetStream;
         ClientLimits connections = ClientLimits.NONE;
         AccountCaps limits = AccountCaps.UNLIMITED;
+        List<ConfigSection.Cell> templates = List.of();
         final List<UserDraft> users = new ArrayList<>();
         NodeConfig.@Nullable Permissions defaultPermissions;
         final List<ExportDraft> exports = new ArrayList<>();

@@ -90,6 +90,11 @@ final class JetStreamKeys {
                                 "Maximum number of unanswered API requests on this node. Further requests"
                                         + " are rejected with error 10008.",
                                 (draft, value) -> draft.maxRequests = value.count()),
+                        used(
+                                "templates",
+                                "none",
+                                "[Stream templates](streams.md#stream-templates) of the default account. Other accounts have this key in their own `jetstream` block.",
+                                (draft, value) -> draft.templates = value.list()),
                         ignored("sync_interval/sync", ""),
                         ignored("max_outstanding_catchup", ""),
                         ignored("info_queue_limit", ""),

@@ -10,6 +10,7 @@ import io.tidemark.gateway.listener.TlsSettings;
 import io.tidemark.gateway.listener.WebSocketSettings;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.gateway.subject.AccountImports;
+import io.tidemark.meta.image.Templates;
 import io.tidemark.raft.ClusterSecret.Credentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public record NodeConfig(
         Authorization authorization,
         @Nullable Operators operators,
         JetStream jetStream,
+        Templates templates,
         @Nullable Cluster cluster,
         List<String> warnings) {
     public NodeConfig {

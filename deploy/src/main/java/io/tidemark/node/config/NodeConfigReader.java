@@ -1,6 +1,7 @@
 package io.tidemark.node.config;
 
 import io.tidemark.gateway.access.jwt.TrustedOperators;
+import io.tidemark.meta.image.Templates;
 import io.tidemark.node.config.ConfigDraft.ClusterDraft;
 import io.tidemark.node.config.ConfigDraft.UserDraft;
 import io.tidemark.node.config.NodeConfig.Listen;
@@ -45,6 +46,7 @@ final class NodeConfigReader {
         NodeConfig config = reader.config(
                 new NodeConfig.Files(
                         file == null ? null : Path.of(file), digest, reader.draft.pidFile, reader.draft.portsDirectory),
+                TemplateKeys.of(reader.draft, problems),
                 problems.warnings());
         if (!flags.has("t")) {
             StartChecks.start(config, reader.draft);
@@ -78,7 +80,7 @@ final class NodeConfigReader {
         }
     }
 
-    private NodeConfig config(NodeConfig.Files files, List<String> warnings) {
+    private NodeConfig config(NodeConfig.Files files, Templates templates, List<String> warnings) {
         Integer monitorPort = draft.monitorPort;
         Listen monitor = monitorPort == null || monitorPort == 0
                 ? null
@@ -103,6 +105,7 @@ final class NodeConfigReader {
                         : new NodeConfig.Operators(
                                 draft.operators, draft.resolver, draft.preloaded, draft.pinnedAccounts, draft.sentinel),
                 jetStream(),
+                templates,
                 cluster(),
                 warnings);
     }

@@ -55,6 +55,11 @@ final class StartChecks {
         if (config.operators() != null) {
             checkOperatorsDecide(draft);
         }
+        if (!draft.jetStream.templates.isEmpty()
+                && (!config.authorization().hasOnlyDefaultAccount() || config.operators() != null)) {
+            throw new ConfigException(
+                    "jetstream.templates is for the default account, which has no JetStream beside other accounts");
+        }
         checkCallout(draft);
         checkLeafNodes(config);
         if (config.operators() == null && !draft.sentinel.isEmpty()) {

@@ -64,6 +64,10 @@ public final class MetaCodec {
                         .setReplicasRevision(((MetaCommand.ReportHalted) command).replicasRevision()));
             case DECLARE_LOST, RESTORE_METADATA, RECOVER_GROUP, REPORT_RECOVERED ->
                 RecoveryCodec.set(message, (RecoveryCommand) command);
+            case CREATE_TEMPLATE ->
+                message.setCreateTemplate(MetaParts.templateMessage(((MetaCommand.CreateTemplate) command).template()));
+            case DELETE_TEMPLATE ->
+                message.setDeleteTemplate(deleteTemplateMessage((MetaCommand.DeleteTemplate) command));
             case ONCE -> message.setOnce(onceMessage((MetaCommand.Deduplicated) command));
             case RAISE_FEATURE_LEVEL ->
                 message.setRaiseFeatureLevel(MetaProto.RaiseFeatureLevel.newBuilder()
@@ -139,6 +143,12 @@ public final class MetaCodec {
             case RESTORE_METADATA -> RecoveryCodec.command(message.getRestoreMetadata());
             case RECOVER_GROUP -> RecoveryCodec.command(message.getRecoverGroup());
             case REPORT_RECOVERED -> RecoveryCodec.command(message.getReportRecovered());
+            case CREATE_TEMPLATE -> new MetaCommand.CreateTemplate(MetaParts.template(message.getCreateTemplate()));
+            case DELETE_TEMPLATE ->
+                new MetaCommand.DeleteTemplate(
+                        message.getDeleteTemplate().getAccount(),
+                        message.getDeleteTemplate().getName(),
+                        message.getDeleteTemplate().getId());
             case KIND_NOT_SET -> throw new IllegalArgumentException("unknown meta command");
         };
     }
@@ -174,14 +184,26 @@ public final class MetaCodec {
     }
 
     private static MetaProto.CreateStream createStreamMessage(MetaCommand.CreateStream create) {
-        return MetaProto.CreateStream.newBuilder()
+        MetaProto.CreateStream.Builder message = MetaProto.CreateStream.newBuilder()
                 .setId(create.id().value())
                 .setGroup(create.group().toString())
                 .addAllPeers(MetaParts.texts(create.peers()))
                 .setAccount(create.account())
                 .setConfig(MetaParts.copy(ConfigCodec.encode(create.config())))
                 .setMaxStreams(create.maxStreams())
-                .setJoins(MetaParts.text(create.joins()))
+                .setJoins(MetaParts.text(create.joins()));
+        MetaCommand.CreateStream.FromTemplate template = create.template();
+        if (template != null) {
+            message.getTemplateBuilder().setId(template.id()).setMaxStreams(template.maxStreams());
+        }
+        return message.build();
+    }
+
+    private static MetaProto.DeleteTemplate deleteTemplateMessage(MetaCommand.DeleteTemplate delete) {
+        return MetaProto.DeleteTemplate.newBuilder()
+                .setAccount(delete.account())
+                .setName(delete.name())
+                .setId(delete.id())
                 .build();
     }
 
@@ -193,7 +215,12 @@ public final class MetaCodec {
                 message.getAccount(),
                 ConfigCodec.decodeStream(MetaParts.wrap(message.getConfig())),
                 message.getMaxStreams(),
-                MetaParts.group(message.getJoins()));
+                MetaParts.group(message.getJoins()),
+                message.hasTemplate()
+                        ? new MetaCommand.CreateStream.FromTemplate(
+                                message.getTemplate().getId(),
+                                message.getTemplate().getMaxStreams())
+                        : null);
     }
 
     private static MetaProto.UpdateStream updateStreamMessage(MetaCommand.UpdateStream update) {

@@ -9,6 +9,7 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ public sealed interface MetaCommand extends Command
                 MetaCommand.ReportApplied,
                 MetaCommand.Deduplicated,
                 MetaCommand.RaiseFeatureLevel,
+                MetaCommand.CreateTemplate,
+                MetaCommand.DeleteTemplate,
                 RecoveryCommand {
     Kind kind();
 
@@ -73,7 +76,9 @@ public sealed interface MetaCommand extends Command
         DECLARE_LOST,
         RESTORE_METADATA,
         RECOVER_GROUP,
-        REPORT_RECOVERED
+        REPORT_RECOVERED,
+        CREATE_TEMPLATE,
+        DELETE_TEMPLATE
     }
 
     /** The bootstrap command, which sets the cluster's id. Rejected unless it is the first command. */
@@ -107,6 +112,7 @@ public sealed interface MetaCommand extends Command
      * @param peers the members of that group, chosen by the leader; empty until then
      * @param joins an existing group that the stream shares instead, provided that it still holds a stream; null for
      *     none
+     * @param template null unless the template that the config names as its owner creates the stream
      */
     record CreateStream(
             StreamId id,
@@ -115,11 +121,26 @@ public sealed interface MetaCommand extends Command
             String account,
             StreamConfig config,
             int maxStreams,
-            @Nullable GroupId joins)
+            @Nullable GroupId joins,
+            @Nullable FromTemplate template)
             implements MetaCommand {
         public CreateStream {
             peers = List.copyOf(peers);
         }
+
+        public CreateStream(
+                StreamId id,
+                GroupId group,
+                List<PeerId> peers,
+                String account,
+                StreamConfig config,
+                int maxStreams,
+                @Nullable GroupId joins) {
+            this(id, group, peers, account, config, maxStreams, joins, null);
+        }
+
+        /** See {@link StreamTemplate}. A stored template must still exist when the command is applied. */
+        public record FromTemplate(String id, int maxStreams) {}
 
         @Override
         public Kind kind() {
@@ -326,6 +347,22 @@ public sealed interface MetaCommand extends Command
         @Override
         public Kind kind() {
             return Kind.ONCE;
+        }
+    }
+
+    /** Stores a stream template, which has its id. */
+    record CreateTemplate(StreamTemplate template) implements MetaCommand {
+        @Override
+        public Kind kind() {
+            return Kind.CREATE_TEMPLATE;
+        }
+    }
+
+    /** Deletes a stored template and all its streams, unless the name belongs to another template by now. */
+    record DeleteTemplate(String account, String name, String id) implements MetaCommand {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE_TEMPLATE;
         }
     }
 

@@ -14,7 +14,9 @@ import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.ConfigCodec;
 import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +112,27 @@ final class MetaParts {
                                 message.getCapacity().getGroups(),
                                 message.getCapacity().getStreams())
                         : Capacity.UNKNOWN);
+    }
+
+    static MetaProto.Template templateMessage(StreamTemplate template) {
+        return MetaProto.Template.newBuilder()
+                .setId(template.id())
+                .setAccount(template.account())
+                .setName(template.name())
+                .setConfig(copy(ConfigCodec.encode(template.config())))
+                .setMaxStreams(template.maxStreams())
+                .setInactiveThresholdNanos(template.inactiveThresholdNanos())
+                .build();
+    }
+
+    static StreamTemplate template(MetaProto.Template message) {
+        return new StreamTemplate(
+                message.getId(),
+                message.getAccount(),
+                message.getName(),
+                ConfigCodec.decodeStream(wrap(message.getConfig())),
+                message.getMaxStreams(),
+                message.getInactiveThresholdNanos());
     }
 
     static MetaProto.Reply replyMessage(MetaReply reply) {

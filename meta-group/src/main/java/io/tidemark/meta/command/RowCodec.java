@@ -17,6 +17,7 @@ import io.tidemark.stream.model.config.ConfigCodec;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
 import io.tidemark.stream.model.config.StreamPlacement;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -141,6 +142,14 @@ public final class RowCodec {
                 new Holding(row.getAccount(), row.getName(), row.getSubjectsList()),
                 MetaParts.peers(row.getRemainingList()),
                 row.getReplicas());
+    }
+
+    public static Bytes encode(StreamTemplate template) {
+        return MetaParts.bytes(MetaParts.templateMessage(template));
+    }
+
+    public static StreamTemplate decodeTemplate(Bytes bytes) {
+        return MetaParts.template(MetaParts.parse(MetaProto.Template.parser(), bytes));
     }
 
     public static Bytes encode(DeduplicationRow row) {

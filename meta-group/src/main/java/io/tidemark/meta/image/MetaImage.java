@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param streams by short number
  * @param recoveries the lost nodes and the recoveries in progress
  * @param tombstones by stream id: deleted streams whose data isn't destroyed on all nodes yet
+ * @param templates the stream templates that were created through the API
  */
 public record MetaImage(
         long revision,
@@ -33,8 +34,10 @@ public record MetaImage(
         Map<String, NodeEntry> nodes,
         Streams streams,
         Map<StreamId, Tombstone> tombstones,
-        Recoveries recoveries) {
-    public static final MetaImage EMPTY = new MetaImage(0, "", 0, 0, Map.of(), Streams.NONE, Map.of(), Recoveries.NONE);
+        Recoveries recoveries,
+        Templates templates) {
+    public static final MetaImage EMPTY =
+            new MetaImage(0, "", 0, 0, Map.of(), Streams.NONE, Map.of(), Recoveries.NONE, Templates.NONE);
 
     public MetaImage(
             long revision,
@@ -52,11 +55,18 @@ public record MetaImage(
                 nodes,
                 Streams.of(streams),
                 tombstones,
-                Recoveries.NONE);
+                Recoveries.NONE,
+                Templates.NONE);
     }
 
     public MetaImage with(Recoveries next) {
-        return new MetaImage(revision, clusterId, featureLevel, lastStreamNumber, nodes, streams, tombstones, next);
+        return new MetaImage(
+                revision, clusterId, featureLevel, lastStreamNumber, nodes, streams, tombstones, next, templates);
+    }
+
+    public MetaImage with(Templates next) {
+        return new MetaImage(
+                revision, clusterId, featureLevel, lastStreamNumber, nodes, streams, tombstones, recoveries, next);
     }
 
     /** The stream of that name in the account. */

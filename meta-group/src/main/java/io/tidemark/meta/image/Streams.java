@@ -5,6 +5,7 @@ import io.tidemark.raft.GroupId;
 import io.tidemark.stream.model.MapView;
 import io.tidemark.stream.model.TrackedMap;
 import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             HashTreePMap.empty(),
+            HashTreePMap.empty(),
             TreePMap.empty());
 
     private final TrackedMap<Integer, StreamAssignment> byNumber;
@@ -37,6 +39,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
     private final PMap<String, PSortedMap<String, StreamAssignment>> byAccount;
     private final PMap<GroupId, PSortedMap<Integer, StreamAssignment>> byGroup;
     private final PMap<Origin, PSortedMap<String, StreamAssignment>> mirrors;
+    private final PMap<Origin, PSortedMap<String, StreamAssignment>> byTemplate;
     private final PSortedMap<Integer, StreamAssignment> unsettled;
 
     private Streams(
@@ -45,6 +48,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
             PMap<String, PSortedMap<String, StreamAssignment>> byAccount,
             PMap<GroupId, PSortedMap<Integer, StreamAssignment>> byGroup,
             PMap<Origin, PSortedMap<String, StreamAssignment>> mirrors,
+            PMap<Origin, PSortedMap<String, StreamAssignment>> byTemplate,
             PSortedMap<Integer, StreamAssignment> unsettled) {
         super(byNumber);
         this.byNumber = byNumber;
@@ -52,6 +56,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         this.byAccount = byAccount;
         this.byGroup = byGroup;
         this.mirrors = mirrors;
+        this.byTemplate = byTemplate;
         this.unsettled = unsettled;
     }
 
@@ -78,6 +83,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                 changed(rest.byAccount, stream.account(), names -> names.plus(name, stream)),
                 changed(rest.byGroup, stream.group(), group -> group.plus(number, stream)),
                 rest.mirrorsChanged(stream, names -> names.plus(name, stream)),
+                rest.templateChanged(stream, names -> names.plus(name, stream)),
                 isUnsettled(stream) ? rest.unsettled.plus(number, stream) : rest.unsettled);
     }
 
@@ -92,6 +98,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
                         names -> names.minus(stream.config().name())),
                 changed(byGroup, stream.group(), group -> group.minus(number)),
                 mirrorsChanged(stream, names -> names.minus(stream.config().name())),
+                templateChanged(stream, names -> names.minus(stream.config().name())),
                 unsettled.minus(number));
     }
 
@@ -109,7 +116,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         return !stream.released().isEmpty() || stream.replicas().former() != null;
     }
 
-    /** The origin of a mirror, whether or not that stream exists. */
+    /** The origin of a mirror or the template of a stream, whether or not it exists. */
     private record Origin(String account, String name) {}
 
     private PMap<Origin, PSortedMap<String, StreamAssignment>> mirrorsChanged(
@@ -118,6 +125,17 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
         return origin == null || origin.external() != null
                 ? mirrors
                 : changed(mirrors, new Origin(stream.account(), origin.name()), change);
+    }
+
+    private PMap<Origin, PSortedMap<String, StreamAssignment>> templateChanged(
+            StreamAssignment stream, UnaryOperator<PSortedMap<String, StreamAssignment>> change) {
+        String owner = StreamTemplate.ownerOf(stream.config());
+        return owner.isEmpty() ? byTemplate : changed(byTemplate, new Origin(stream.account(), owner), change);
+    }
+
+    /** The streams that a template of this name has created, by name. */
+    public SortedMap<String, StreamAssignment> ofTemplate(String account, String template) {
+        return byTemplate.getOrDefault(new Origin(account, template), TreePMap.empty());
     }
 
     /** Names of the stream's mirrors in its own account, sorted. */

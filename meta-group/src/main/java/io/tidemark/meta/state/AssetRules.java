@@ -1,5 +1,6 @@
 package io.tidemark.meta.state;
 
+import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -11,6 +12,7 @@ import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfig.Retention;
 import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * means allowed.
  */
 final class AssetRules {
+    private static final int MAX_TEMPLATES = 1024;
+
     private AssetRules() {}
 
     /** @param maxStreams unlimited if not positive */
@@ -29,6 +33,30 @@ final class AssetRules {
             return Optional.of(Rejected.of(JetStreamApiError.MAXIMUM_STREAMS));
         }
         return refuseSubjects(taken, account, config);
+    }
+
+    static Optional<Rejected> refuseNewTemplate(MetaImage image, StreamTemplate template) {
+        return image.templates().of(template.account()).size() >= MAX_TEMPLATES
+                ? Optional.of(JetStreamApiError.TEMPLATE_CREATE.with(
+                        "an account can have at most " + MAX_TEMPLATES + " templates"))
+                : image.templates().refuse(template);
+    }
+
+    /** A stream must not outlive its template by being created while the template is deleted. */
+    static Optional<Rejected> refuseByTemplate(MetaImage image, MetaCommand.CreateStream command) {
+        MetaCommand.CreateStream.FromTemplate from = command.template();
+        if (from == null) {
+            return Optional.empty();
+        }
+        String name = StreamTemplate.ownerOf(command.config());
+        StreamTemplate stored = image.templates().of(command.account()).get(name);
+        if (!from.id().equals(stored == null ? "" : stored.id())) {
+            return Optional.of(JetStreamApiError.TEMPLATE_NOT_FOUND.rejected());
+        }
+        return from.maxStreams() > 0
+                        && image.streams().ofTemplate(command.account(), name).size() >= from.maxStreams()
+                ? Optional.of(JetStreamApiError.MAXIMUM_STREAMS.rejected())
+                : Optional.empty();
     }
 
     /** No two streams of an account may capture the same subject. */

@@ -13,6 +13,7 @@ import io.tidemark.meta.image.Recoveries;
 import io.tidemark.meta.image.Replicas;
 import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.image.Streams;
+import io.tidemark.meta.image.Templates;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
@@ -20,6 +21,7 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.storage.WriteBatch;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -45,6 +47,7 @@ final class Change {
     private int lastStreamNumber;
     private long revision;
     private Recoveries recoveries;
+    private Templates templates;
 
     Change(MetaImage image, WriteBatch batch) {
         this.batch = batch;
@@ -58,6 +61,7 @@ final class Change {
         this.lastStreamNumber = before.lastStreamNumber();
         this.revision = before.revision() + 1;
         this.recoveries = image.recoveries();
+        this.templates = image.templates();
     }
 
     static SortedMap<StreamId, Tombstone> sortedById() {
@@ -259,6 +263,18 @@ final class Change {
         putStream(stream.with(stream.consumers().without(name), revision()));
     }
 
+    void putTemplate(StreamTemplate template) {
+        templates = templates.with(template);
+        batch.put(MetaTables.META, MetaTables.template(template), RowCodec.encode(template));
+    }
+
+    /** Removes the template together with its streams. */
+    void removeTemplate(StreamTemplate template) {
+        templates = templates.without(template);
+        batch.delete(MetaTables.META, MetaTables.template(template));
+        streams.ofTemplate(template.account(), template.name()).values().forEach(this::removeStream);
+    }
+
     void destroyed(Tombstone tombstone, PeerId peer) {
         put(tombstone.without(peer));
     }
@@ -291,7 +307,8 @@ final class Change {
                 Collections.unmodifiableMap(nodes),
                 streams,
                 Collections.unmodifiableMap(tombstones),
-                recoveries);
+                recoveries,
+                templates);
     }
 
     private void put(Tombstone tombstone) {

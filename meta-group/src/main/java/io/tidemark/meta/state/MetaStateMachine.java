@@ -28,6 +28,7 @@ import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamConfigRules;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,6 +93,8 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
             case REPORT_SETTLED -> reportSettled((MetaCommand.ReportSettled) command, batch);
             case DECLARE_LOST, RESTORE_METADATA, RECOVER_GROUP, REPORT_RECOVERED ->
                 recover((RecoveryCommand) command, batch);
+            case CREATE_TEMPLATE -> createTemplate(((MetaCommand.CreateTemplate) command).template(), batch);
+            case DELETE_TEMPLATE -> deleteTemplate((MetaCommand.DeleteTemplate) command, batch);
             case ONCE -> once(position, (MetaCommand.Deduplicated) command, batch);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel((MetaCommand.RaiseFeatureLevel) command, batch);
         };
@@ -167,8 +170,9 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
                     ? present(present.get(), "")
                     : refused(JetStreamApiError.STREAM_NAME_IN_USE);
         }
-        Optional<Rejected> reason =
-                AssetRules.refuseNewStream(image, taken, command.account(), config, command.maxStreams());
+        Optional<Rejected> reason = AssetRules.refuseNewStream(
+                        image, taken, command.account(), config, command.maxStreams())
+                .or(() -> AssetRules.refuseByTemplate(image, command));
         if (reason.isPresent()) {
             return refused(reason.get());
         }
@@ -315,6 +319,30 @@ public final class MetaStateMachine implements ReplicatedStateMachine<MetaComman
         }
         Change change = new Change(image, batch);
         change.removeStream(stream.get());
+        return done(change);
+    }
+
+    private Outcome<MetaReply, MetaEffect> createTemplate(StreamTemplate template, WriteBatch batch) {
+        StreamTemplate present = image.templates().of(template.account()).get(template.name());
+        if (present != null && present.withId(template.id()).equals(template)) {
+            return unchanged();
+        }
+        Optional<Rejected> reason = AssetRules.refuseNewTemplate(image, template);
+        if (reason.isPresent()) {
+            return refused(reason.get());
+        }
+        Change change = new Change(image, batch);
+        change.putTemplate(template);
+        return done(change);
+    }
+
+    private Outcome<MetaReply, MetaEffect> deleteTemplate(MetaCommand.DeleteTemplate command, WriteBatch batch) {
+        StreamTemplate template = image.templates().of(command.account()).get(command.name());
+        if (template == null || !template.id().equals(command.id())) {
+            return refused(JetStreamApiError.TEMPLATE_NOT_FOUND);
+        }
+        Change change = new Change(image, batch);
+        change.removeTemplate(template);
         return done(change);
     }
 

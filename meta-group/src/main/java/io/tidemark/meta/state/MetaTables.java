@@ -11,6 +11,7 @@ import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.meta.image.MetaImage.Tombstone;
 import io.tidemark.meta.image.Recoveries;
 import io.tidemark.meta.image.StreamId;
+import io.tidemark.meta.image.Templates;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.Bytes;
@@ -21,8 +22,11 @@ import io.tidemark.storage.Reads;
 import io.tidemark.storage.Table;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamTemplate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,6 +40,7 @@ import java.util.function.BiConsumer;
  * <pre>
  *   key                                    value
  *   c                                      ClusterRow
+ *   e  template id                         StreamTemplate
  *   g                                      generation (8)      of the meta group's last recovery
  *   l  peer id                             -             declared lost
  *   n  node name                           NodeEntry
@@ -54,6 +59,7 @@ public final class MetaTables {
     static final Bytes GENERATION = Bytes.utf8("g");
     private static final Bytes LOST_PEERS = Bytes.utf8("l");
     private static final Bytes RECOVERIES = Bytes.utf8("p");
+    private static final Bytes TEMPLATES = Bytes.utf8("e");
     private static final Bytes NODES = Bytes.utf8("n");
     private static final Bytes ONCE = Bytes.utf8("o");
     private static final Bytes REMOVED_PEERS = Bytes.utf8("r");
@@ -65,6 +71,10 @@ public final class MetaTables {
 
     static Bytes node(String name) {
         return NODES.concat(Bytes.utf8(name));
+    }
+
+    static Bytes template(StreamTemplate template) {
+        return TEMPLATES.concat(Bytes.utf8(template.id()));
     }
 
     static Bytes once(long revision) {
@@ -138,7 +148,18 @@ public final class MetaTables {
                         Collections.unmodifiableMap(nodes),
                         Collections.unmodifiableMap(streams),
                         Collections.unmodifiableMap(tombstones))
-                .with(recoveries(reads));
+                .with(recoveries(reads))
+                .with(templates(reads));
+    }
+
+    private static Templates templates(Reads reads) {
+        List<StreamTemplate> rows = new ArrayList<>();
+        each(reads, TEMPLATES, (key, value) -> rows.add(RowCodec.decodeTemplate(value)));
+        Templates templates = Templates.NONE;
+        for (StreamTemplate template : rows) {
+            templates = templates.with(template);
+        }
+        return templates;
     }
 
     private static Recoveries recoveries(Reads reads) {

@@ -16,6 +16,7 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.StoreLimits;
+import io.tidemark.stream.model.config.StreamTemplate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,19 @@ class MetaCodecGoldenTest {
                             4,
                             List.of(Samples.peer("n1")),
                             List.of(new GroupRecovery.RecoveredStream(7, 10, 11, true)))),
-            new RecoveryCommand.ReportRecovered(Samples.group(7), 4));
+            new RecoveryCommand.ReportRecovered(Samples.group(7), 4),
+            new MetaCommand.CreateTemplate(
+                    new StreamTemplate("beef", Samples.ACCOUNT, "T", Samples.stream("_", "t.*"), 20, 21)),
+            new MetaCommand.DeleteTemplate(Samples.ACCOUNT, "T", "beef"),
+            new MetaCommand.CreateStream(
+                    STREAM,
+                    Samples.group(7),
+                    List.of(Samples.peer("n1")),
+                    Samples.ACCOUNT,
+                    StreamTemplate.ownedBy("T", Samples.stream("T_a", "t.a")),
+                    0,
+                    null,
+                    new MetaCommand.CreateStream.FromTemplate("beef", 20)));
 
     @Test
     void commandsKeepTheirBytes() throws IOException {

@@ -1,6 +1,7 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.command.proto.CloseIfUnusedRecord;
 import io.tidemark.stream.command.proto.ConfigureRecord;
 import io.tidemark.stream.command.proto.DeleteRecord;
 import io.tidemark.stream.command.proto.DropRecord;
@@ -65,6 +66,9 @@ final class EntryMapping {
                         .setLastNumber(((StreamCommand.DeadLettersForwarded) command).lastNumber())
                         .setRefused(((StreamCommand.DeadLettersForwarded) command).isRefused()));
             case RESET_CONSUMER -> record.setResetConsumer(write((StreamCommand.ResetConsumer) command));
+            case CLOSE_IF_UNUSED ->
+                record.setCloseIfUnused(CloseIfUnusedRecord.newBuilder()
+                        .setLastSequence(((StreamCommand.CloseIfUnused) command).lastSequence()));
             case LEAVE -> record.setLeave(EMPTY);
             case DROP ->
                 record.setDrop(DropRecord.newBuilder().setMetaRevision(((StreamCommand.Drop) command).metaRevision()));
@@ -111,6 +115,8 @@ final class EntryMapping {
                         record.getResetConsumer().getConsumerId(),
                         record.getResetConsumer().getNextSequence(),
                         record.getResetConsumer().getConsumerSequence());
+            case CLOSE_IF_UNUSED ->
+                new StreamCommand.CloseIfUnused(record.getCloseIfUnused().getLastSequence());
             case LEAVE -> new StreamCommand.Leave();
             case DROP -> new StreamCommand.Drop(record.getDrop().getMetaRevision());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("a stream entry without a known command");

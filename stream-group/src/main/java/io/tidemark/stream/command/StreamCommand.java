@@ -1,6 +1,8 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.message.MessageBlock;
@@ -30,7 +32,8 @@ public sealed interface StreamCommand {
         DROP,
         LEAVE,
         RECEIVE,
-        HANDED_ON
+        HANDED_ON,
+        CLOSE_IF_UNUSED
     }
 
     /**
@@ -245,6 +248,21 @@ public sealed interface StreamCommand {
         @Override
         public Kind kind() {
             return Kind.HANDED_ON;
+        }
+    }
+
+    /**
+     * Close a stream that is empty and has no consumers, so that it can be deleted without losing a message. A closed
+     * stream refuses all messages with {@link #CLOSED}, for good. Only for feature level 8 and later.
+     *
+     * @param lastSequence the stream's last sequence when it was first seen unused; it stays open if that has changed
+     */
+    record CloseIfUnused(long lastSequence) implements StreamCommand {
+        public static final Rejected CLOSED = JetStreamApiError.STREAM_NOT_FOUND.with("closed");
+
+        @Override
+        public Kind kind() {
+            return Kind.CLOSE_IF_UNUSED;
         }
     }
 

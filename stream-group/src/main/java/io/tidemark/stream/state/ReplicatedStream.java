@@ -1,6 +1,7 @@
 package io.tidemark.stream.state;
 
 import io.tidemark.raft.Position;
+import io.tidemark.storage.Bytes;
 import io.tidemark.storage.CorruptException;
 import io.tidemark.storage.Reads;
 import io.tidemark.storage.WriteBatch;
@@ -62,6 +63,7 @@ import io.tidemark.stream.state.table.DeadLetters;
 import io.tidemark.stream.state.table.Proposers;
 import io.tidemark.stream.state.table.RemovalRows;
 import io.tidemark.stream.state.table.SourcePositions;
+import io.tidemark.stream.state.table.StagedBatches;
 import io.tidemark.stream.state.table.StreamHalt;
 import io.tidemark.stream.state.table.StreamTables;
 import io.tidemark.stream.state.table.Totals;
@@ -78,6 +80,7 @@ final class ReplicatedStream {
     private final Proposers proposers;
     private Configure configured;
     private @Nullable StreamHalt stop;
+    private boolean isClosed;
 
     private ReplicatedStream(int stream, int maxRemoved, Configure configured, Totals totals) {
         this.stream = stream;
@@ -101,6 +104,7 @@ final class ReplicatedStream {
         opened.stop = StreamHalt.read(reads, stream);
         opened.content.isRemoving = RemovalRows.isLeft(reads, stream);
         opened.content.open(reads);
+        opened.isClosed = reads.get(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.CLOSED_ROW)) != null;
         return opened;
     }
 
@@ -163,6 +167,9 @@ final class ReplicatedStream {
             StreamHalt.delete(batch, stream);
             stop = null;
         }
+        if (isClosed && (command instanceof Frame || command instanceof ReceiveDeadLetters)) {
+            return refuse(position, command, StreamCommand.CloseIfUnused.CLOSED, batch);
+        }
         StreamReply reply = switch (command.kind()) {
             case FRAME -> frame(position, (Frame) command, batch, effects);
             case RECORD_PROGRESS -> recordProgress(position, (RecordProgress) command, batch, effects);
@@ -177,6 +184,7 @@ final class ReplicatedStream {
             case HANDED_ON -> handedOn((DeadLettersForwarded) command, batch);
             case RESET_CONSUMER -> resetConsumer(position, (ResetConsumer) command, batch, effects);
             case MARK_INACTIVE -> content.consumers.markInactive((MarkInactive) command, batch, effects);
+            case CLOSE_IF_UNUSED -> closeIfUnused(position, (StreamCommand.CloseIfUnused) command, batch);
             case LEAVE, DROP ->
                 throw new IllegalArgumentException(command.kind() + " is the group's, not the stream's");
         };
@@ -294,6 +302,24 @@ final class ReplicatedStream {
         }
         SourcePositions.write(batch, stream, key, last, "");
         return new StreamReply.Done();
+    }
+
+    /** A stream also stays while a publisher may repeat the last message, which a new stream would store again. */
+    private StreamReply closeIfUnused(Position position, StreamCommand.CloseIfUnused command, WriteBatch batch) {
+        Totals totals = content.totals;
+        boolean mayBeRepeated = !totals.lastMessageId.isEmpty()
+                && position.timeNanos() - totals.lastTimeNanos < content.config.duplicateWindowNanos();
+        boolean isUnused = totals.messages == 0
+                && totals.lastSequence == command.lastSequence()
+                && content.consumers.count() == 0
+                && !StagedBatches.isAny(batch, stream)
+                && DeadLetters.waitingBytes(batch, stream) == 0
+                && !mayBeRepeated;
+        if (isUnused && !isClosed) {
+            isClosed = true;
+            batch.put(StreamTables.STATE, StreamTables.stateKey(stream, StreamTables.CLOSED_ROW), Bytes.EMPTY);
+        }
+        return isClosed ? new StreamReply.Done() : new StreamReply.Refused(JetStreamApiError.BAD_REQUEST.rejected());
     }
 
     private StreamReply handedOn(DeadLettersForwarded command, WriteBatch batch) {

@@ -8,6 +8,7 @@ import io.tidemark.storage.StorageException;
 import io.tidemark.stream.command.StreamCommand.Configure;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.config.StreamTemplate;
 import io.tidemark.stream.model.message.StoredMessage;
 import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.consumer.ConsumerReader;
@@ -66,7 +67,9 @@ public record StoredStream(Reads content, int number) {
     /** The config as a backup records it. */
     public StreamConfig shownConfig() {
         return ChainRow.shown(
-                content, number, Objects.requireNonNull(configured()).config());
+                content,
+                number,
+                StreamTemplate.ownedBy("", Objects.requireNonNull(configured()).config()));
     }
 
     /** Whether the stream has moved to a group of its own, so that this copy is frozen. */

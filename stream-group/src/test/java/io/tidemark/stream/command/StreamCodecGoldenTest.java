@@ -277,4 +277,12 @@ final class StreamCodecGoldenTest {
         assertThat(hex(new StreamEntry(7, new StreamCommand.Maintain(10), ApplyVersion.FORMAT_6).encode()))
                 .isEqualTo("3a02080aa00607a80601");
     }
+
+    @Test
+    void closingAnUnusedStreamKeepsItsBytes() {
+        StreamEntry entry = new StreamEntry(7, new StreamCommand.CloseIfUnused(10), ApplyVersion.FORMAT_8);
+
+        assertThat(hex(entry.encode())).isEqualTo("b20102080aa00607a80603");
+        assertThat(StreamCodec.decodeEntry(entry.encode())).isEqualTo(entry);
+    }
 }

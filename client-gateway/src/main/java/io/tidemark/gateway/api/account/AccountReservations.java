@@ -4,8 +4,12 @@ import io.tidemark.gateway.api.request.JetStreamAccounts;
 import io.tidemark.gateway.api.request.JetStreamAccounts.AccountLimits;
 import io.tidemark.meta.AccountBudgets;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.stream.model.JetStreamApiError;
+import io.tidemark.stream.model.Rejected;
+import io.tidemark.stream.model.config.StoreLimits;
 import io.tidemark.stream.model.config.StreamConfig;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +39,22 @@ public final class AccountReservations {
     public static int maxStreams(AccountLimits limits, Collection<StreamAssignment> streams) {
         int max = limits.maxStreams();
         return max <= 0 ? max : max + streams.size() - covered(limits, streams);
+    }
+
+    /** Whether the stream allows more consumers than the account does. */
+    public static boolean hasTooManyConsumers(AccountLimits limits, StreamConfig config) {
+        return limits.maxConsumers() > 0 && config.limits().maxConsumers() > limits.maxConsumers();
+    }
+
+    /** Why the account can't have this stream in addition to {@code present}. */
+    public static Optional<Rejected> refuseNew(
+            AccountLimits limits, Collection<StreamAssignment> present, StreamConfig config) {
+        if (!mayHaveAnother(limits, present)) {
+            return Optional.of(JetStreamApiError.MAXIMUM_STREAMS.rejected());
+        }
+        return haveRoomForNew(limits, present, config)
+                ? Optional.empty()
+                : Optional.of(StoreLimits.exceeded(config.storage()));
     }
 
     /** False if the account has reached the stream limit of this tier. */

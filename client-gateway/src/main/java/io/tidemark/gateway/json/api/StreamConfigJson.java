@@ -27,6 +27,7 @@ import io.tidemark.stream.model.config.StreamFeatures.Republish;
 import io.tidemark.stream.model.config.StreamOrigins;
 import io.tidemark.stream.model.config.StreamPlacement;
 import io.tidemark.stream.model.config.StreamSource;
+import io.tidemark.stream.model.config.StreamTemplate;
 import io.tidemark.stream.model.subject.SubjectTransform;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +125,7 @@ public final class StreamConfigJson {
             .oneOf("storage", STORAGE, (draft, value) -> draft.storage = value, StreamConfig::storage)
             .integer("num_replicas", ALWAYS, (draft, value) -> draft.replicas = value, StreamConfig::replicas)
             .flag("no_ack", IF_ANY, (draft, value) -> draft.noAck = value, StreamConfig::noAck)
+            .text("template_owner", IF_ANY, (draft, value) -> draft.templateOwner = value, StreamTemplate::ownerOf)
             .nanos(
                     "duplicate_window",
                     IF_ANY,
@@ -361,6 +363,7 @@ public final class StreamConfigJson {
         private int consumerMaxAckPending;
         private Map<String, String> metadata = Map.of();
         private boolean pedantic;
+        private String templateOwner = "";
         private String cluster = "";
         private List<String> tags = List.of();
         private String preferred = "";
@@ -407,7 +410,8 @@ public final class StreamConfigJson {
                             persistMode),
                     new StreamOrigins(mirror, sources),
                     new StreamPlacement(cluster, tags));
-            return new StreamConfigRequest(raw, pedantic, preferred);
+            return new StreamConfigRequest(
+                    templateOwner.isEmpty() ? raw : StreamTemplate.ownedBy(templateOwner, raw), pedantic, preferred);
         }
     }
 }

@@ -123,6 +123,27 @@ public record StreamConfig(
                 placement);
     }
 
+    public StreamConfig named(String newName, List<String> newSubjects) {
+        return new StreamConfig(
+                newName,
+                description,
+                newSubjects,
+                retention,
+                storage,
+                replicas,
+                noAck,
+                limits,
+                duplicateWindowNanos,
+                firstSequence,
+                compression,
+                permissions,
+                consumerLimits,
+                metadata,
+                features,
+                origins,
+                placement);
+    }
+
     public StreamConfig withReplicas(int changed) {
         return with(changed, limits, permissions, metadata, features, origins, placement);
     }

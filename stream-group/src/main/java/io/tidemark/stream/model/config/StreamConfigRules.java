@@ -51,6 +51,7 @@ public final class StreamConfigRules {
         StreamPermissions permissions = request.raw().permissions();
         return name(request.raw())
                 .or(() -> refuseIf(permissions.sealed(), "stream configuration for create can not be sealed"))
+                .or(() -> refuseIf(!StreamTemplate.ownerOf(request.raw()).isEmpty(), "stream not owned by template"))
                 .or(() -> refuseIf(
                         permissions.mirrorDirect() && request.raw().origins().mirror() == null,
                         "stream has no mirror but does have mirror direct"))
