@@ -26,6 +26,7 @@ final class AppendAnswer implements FrameAnswer {
 
     private final List<MessageBlock> block = new ArrayList<>(1);
     private int attempt;
+    private boolean isLarge;
 
     AppendAnswer(StreamTarget stream, RouteCache account, PubAcks acks, AppendBatcher batcher) {
         this.stream = stream;
@@ -44,8 +45,13 @@ final class AppendAnswer implements FrameAnswer {
         replies.add(stream.noAck() ? "" : reply);
     }
 
-    boolean isSingle() {
-        return replies.size() == 1;
+    /** Notes that the frame carries one large message and no other. */
+    void markLarge() {
+        isLarge = true;
+    }
+
+    boolean isLarge() {
+        return isLarge;
     }
 
     void sealed(MessageBlock messages) {

@@ -48,9 +48,7 @@ final class OutgoingFrame {
 
     /** The frame's size if it carries one large message; otherwise 0. */
     int largeBytes() {
-        return bytes > LargeMessages.LARGE_BYTES && answer instanceof AppendAnswer messages && messages.isSingle()
-                ? bytes
-                : 0;
+        return answer instanceof AppendAnswer messages && messages.isLarge() ? bytes : 0;
     }
 
     /** See {@link FrameChains}. */

@@ -110,6 +110,7 @@ final class StreamAppender {
         }
         open = new MessageBlock.Builder(
                 message.headers.size() + message.payload.size() + 3 * message.subject.length() + MIN_CAPACITY);
+        newAnswer.markLarge();
         answer = newAnswer;
         add(message);
     }
