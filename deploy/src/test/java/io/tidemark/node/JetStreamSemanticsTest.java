@@ -180,6 +180,20 @@ class JetStreamSemanticsTest {
     }
 
     @Test
+    void aScheduleStaysCancelledAfterTheCancellingMessageIsDeleted() {
+        stream("OFF", ",'allow_msg_schedules':true");
+        client.send(withHeaders("OFF.a", "Nats-Schedule: @every 2s", "Nats-Schedule-Target: OFF.never")
+                + "PUB OFF.a 0\r\n\r\n");
+        assertThat(api("STREAM.MSG.DELETE.OFF", "{'seq':2,'no_erase':true}")).contains("success");
+        client.send(withHeaders("OFF.b", "Nats-Schedule: @every 2s", "Nats-Schedule-Target: OFF.fired"));
+
+        await().atMost(PATIENCE)
+                .until(() -> api("STREAM.INFO.OFF", "{'subjects_filter':'>'}").contains("OFF.fired"));
+
+        assertThat(api("STREAM.INFO.OFF", "{'subjects_filter':'>'}")).doesNotContain("OFF.never");
+    }
+
+    @Test
     void schedulesCannotBeCancelledByWildcard() {
         stream("WILD", ",'allow_msg_schedules':true");
         client.subscribe("answer");
@@ -383,6 +397,36 @@ class JetStreamSemanticsTest {
             assertThat(guest.request("$JS.API.INFO", "")).doesNotContain("\"error\"");
             assertThat(guest.request("$JS.API.CONSUMER.INFO.S.c", "")).isEqualTo("NATS/1.0 503");
         }
+    }
+
+    @Test
+    void aResetRepeatsNothingThatAConsumerWithoutAcksHasJustDelivered() {
+        stream("JUST", "");
+        client.request("JUST.a", "x");
+        consumer("JUST", "'ack_policy':'none'");
+        next("JUST");
+
+        assertThat(api("CONSUMER.RESET.JUST.c", "")).contains("\"reset_seq\":2", "\"num_pending\":0");
+    }
+
+    @Test
+    void aMessageWithoutInterestSetsTheLastMessageId() {
+        stream("NOBODY", ",'retention':'interest'");
+        client.subscribe("nobody");
+        client.send(withHeaders("NOBODY.a", "Nats-Msg-Id: first"));
+        client.send(withHeaders("NOBODY.a nobody", "Nats-Expected-Last-Msg-Id: first"));
+
+        assertThat(client.find("\"stream\"")).endsWith("\"seq\":2}");
+    }
+
+    @Test
+    void aCounterNamesAWrongHeaderBeforeAMissingIncrement() {
+        stream("COUNT", ",'allow_msg_counter':true");
+        client.subscribe("count");
+        client.send(withHeaders("COUNT.a count", "Nats-Expected-Stream: OTHER"));
+
+        assertThat(client.find("\"stream\"")).contains("10060");
+        assertThat(client.request("COUNT.a", "")).contains("10169");
     }
 
     /** Pulls one message from the consumer {@code c}, and returns its ack subject. */

@@ -68,7 +68,13 @@ final class LeaderRequests {
         CompletableFuture<StreamResponse> response;
         if (request instanceof StreamRequest.Submit submit) {
             response = usage.guard(
-                    hosted, submit.stream(), submit.frame(), frame -> propose(group, submit.stream(), frame));
+                    hosted,
+                    submit.stream(),
+                    submit.frame(),
+                    frame -> frame.operation() instanceof FrameOperation.ResetConsumer reset
+                            ? positionProposed(hosted, submit.stream(), reset.consumerId())
+                                    .thenCompose(proposed -> propose(group, submit.stream(), frame))
+                            : propose(group, submit.stream(), frame));
             if (!(submit.frame().operation() instanceof FrameOperation.Append)) {
                 // A client that was told that messages are removed must not get them from a leaseholder's older view.
                 response = response.thenCompose(
@@ -172,6 +178,18 @@ final class LeaderRequests {
                 .thenCompose(response -> response instanceof StreamResponse.Leased
                         ? runtime.outbox().heardBy(acquireLease.node()).thenApply(heard -> response)
                         : CompletableFuture.completedFuture(response));
+    }
+
+    /** A reset starts from the ack floor in the log, so the leader first proposes what it has buffered. */
+    private CompletableFuture<?> positionProposed(HostedGroup hosted, int stream, String consumerId) {
+        CompletableFuture<Void> proposed = new CompletableFuture<>();
+        hosted.withLeader(stream, leader -> {
+            if (leader != null) {
+                leader.proposePosition(consumerId, now());
+            }
+            proposed.complete(null);
+        });
+        return proposed;
     }
 
     /** Completes once the current leases of the named consumers (of all, if the list is empty) are over. */

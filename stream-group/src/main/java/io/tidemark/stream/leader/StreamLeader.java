@@ -472,6 +472,14 @@ public final class StreamLeader {
         }
     }
 
+    /** Proposes a consumer's latest acks and deliveries, so that they precede the next command in the log. */
+    public void proposePosition(String consumerId, long nowNanos) {
+        try (LazyView view = new LazyView(log, stream)) {
+            held(consumerId).forEach(service -> service.recordAll(view));
+        }
+        progress.propose(held(consumerId), nowNanos, () -> {});
+    }
+
     private void recordHeld(ConsumerService service, long nowNanos) {
         if (service.recordHeld()) {
             consumers.ready(service);

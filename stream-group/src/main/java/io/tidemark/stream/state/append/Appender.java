@@ -371,6 +371,9 @@ public final class Appender {
             // No consumer has interest: use up the sequence and store nothing.
             closeRun();
             overlay.use(sequence, position.timeNanos());
+            if (content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+                overlay.skipped(idOf(headers));
+            }
             if (rollup != null && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
                 overlay.write(0, position.timeNanos());
                 near = null;
@@ -389,6 +392,10 @@ public final class Appender {
             closeRunAndReplace();
             evict();
         }
+    }
+
+    private static Bytes idOf(PublishHeaders headers) {
+        return headers.messageId == null ? Bytes.EMPTY : Bytes.utf8(headers.messageId);
     }
 
     /** A message that keeps its original timestamp may already be outside the deduplication window. */
@@ -446,15 +453,18 @@ public final class Appender {
             ended.add(
                     overlay.touch(Bytes.utf8(String.valueOf(headers.scheduler))).lastSequence());
         }
+        if (config.features().allowSchedules() && content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
+            if (headers.schedule != null) {
+                new ScheduleRow(batch, content.stream, sequence).create();
+            } else if (headers.scheduler == null && into.count() > 0) {
+                new ScheduleRow(batch, content.stream, into.lastSequence()).cancel();
+            }
+        }
         if (isRepublished) {
             previous.add(into.lastSequence());
         }
         overlay.use(sequence, timeNanos);
-        overlay.add(
-                into,
-                new Location(sequence, runFirst, size),
-                runCount,
-                headers.messageId == null ? Bytes.EMPTY : Bytes.utf8(headers.messageId));
+        overlay.add(into, new Location(sequence, runFirst, size), runCount, idOf(headers));
         run.set(walk.index());
         runCount++;
         runBytes += size;

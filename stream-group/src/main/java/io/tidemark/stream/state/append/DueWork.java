@@ -86,10 +86,13 @@ public final class DueWork {
     private void publish(DueTable.Row row, MessageBlock.Builder into, long roomBytes) {
         long sequence = row.sequence();
         StoredMessage schedule = content.blocks.find(batch, sequence);
-        if (schedule != null
-                && !content.pendingDeletes(batch).includes(schedule)
-                && !isReplaced(schedule)
-                && !awaitsZone(row, schedule)) {
+        ScheduleRow state = new ScheduleRow(batch, content.stream, sequence);
+        if (schedule == null
+                || content.pendingDeletes(batch).includes(schedule)
+                || state.isCancelled()
+                || isReplaced(schedule)) {
+            state.delete();
+        } else if (!awaitsZone(row, schedule)) {
             MessageBlock.Builder one = new MessageBlock.Builder(0);
             long next = Schedules.fire(content, batch, position.timeNanos(), schedule, one);
             if (one.count() > 0 && (long) into.size() + one.size() > roomBytes) {
@@ -99,6 +102,8 @@ public final class DueWork {
             }
             if (next > 0) {
                 content.due.add(batch, next, sequence, DueTable.Kind.PUBLISH);
+            } else {
+                state.delete();
             }
         }
     }

@@ -156,7 +156,7 @@ final class Overlay {
         return content.totals.bytes + bytes;
     }
 
-    /** The ID of the last stored message; empty if that message had none. */
+    /** The ID of the last accepted message; empty if that message had none. */
     Bytes lastMessageId() {
         return lastMessageId == null ? content.totals.lastMessageId : lastMessageId;
     }
@@ -182,6 +182,11 @@ final class Overlay {
     void use(long sequence, long timeNanos) {
         lastSequence = sequence;
         lastTimeNanos = timeNanos;
+    }
+
+    /** Notes the ID of a message that was accepted but isn't stored. */
+    void skipped(Bytes messageId) {
+        lastMessageId = messageId;
     }
 
     /** Adds a message at an offset in the next block. */

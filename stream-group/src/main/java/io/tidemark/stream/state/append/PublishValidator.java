@@ -95,7 +95,8 @@ public final class PublishValidator {
                 && !HeaderBlock.isTerminated(walk.headers())) {
             return refused(index, JetStreamApiError.SCHEDULE_PATTERN_INVALID);
         }
-        if (config.features().allowCounter() || headers.counter != null) {
+        boolean lacksIncrement = config.features().allowCounter() && headers.counter == null;
+        if (headers.counter != null || lacksIncrement && !content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
             Rejected refusal = validateCounter(walk, subject, headers);
             if (refusal != null) {
                 return new MessageOutcome.NotStored(index, refusal);
@@ -106,6 +107,9 @@ public final class PublishValidator {
             if (outcome != null) {
                 return outcome;
             }
+        }
+        if (lacksIncrement) {
+            return refused(index, JetStreamApiError.COUNTER_INCREMENT_MISSING);
         }
         if (!subject.wanted) {
             return null;

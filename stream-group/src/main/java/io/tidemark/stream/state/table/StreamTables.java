@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *                   9                                       next and last sequence (8, 8) of a TtlScan
  *                   10                                      ChainRow, as text
  *                   11                                      empty: the stream is closed, see CloseIfUnused
+ *                   12, sequence (8)                        ScheduleRow
  *                   32                                      progress of the subject index cleanup, see IndexSweep
  *                   33                                      PurgeRequests
  *   stream_state    under the reserved stream number 0: GroupRows
@@ -88,6 +89,7 @@ public final class StreamTables {
     public static final int TTL_SCAN_ROW = 9;
     static final int CHAIN_ROW = 10;
     public static final int CLOSED_ROW = 11;
+    public static final int SCHEDULE_ROW = 12;
     public static final int SWEEP_ROW = 32;
     static final int ASKED_PURGE_ROW = 33;
 
