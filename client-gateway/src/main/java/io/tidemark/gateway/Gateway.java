@@ -7,6 +7,7 @@ import io.tidemark.gateway.access.resolver.JwtRequests;
 import io.tidemark.gateway.access.resolver.JwtUpdates;
 import io.tidemark.gateway.api.ApiRouter;
 import io.tidemark.gateway.listener.BindFailedException;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.BoundListener;
@@ -154,7 +155,8 @@ public final class Gateway implements AutoCloseable {
 
     /** Serves the JetStream API on its subject prefixes from now on. */
     public void serve(ApiRouter api) {
-        serveThrough(new JetStreamService(api, this, ofDomain()));
+        serveThrough(
+                new JetStreamService(api, this, ofDomain(), config.settings().defaultDomains()));
     }
 
     /** The API prefix that clients in other JetStream domains use; empty if this node has no domain. */
@@ -193,8 +195,8 @@ public final class Gateway implements AutoCloseable {
      *
      * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
-    public void link(List<LeafRemote> remotes, BooleanSupplier isChosen) {
-        listener.link(remotes, isChosen);
+    public void link(List<LeafRemote> remotes, LeafSettings settings, BooleanSupplier isChosen) {
+        listener.link(remotes, settings, isChosen);
     }
 
     /** Reauthenticates the clients of an account that has changed. Any thread. */

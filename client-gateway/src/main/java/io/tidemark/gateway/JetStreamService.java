@@ -8,6 +8,7 @@ import io.tidemark.gateway.api.request.Handling;
 import io.tidemark.gateway.json.api.AdvisoryJson.ClientView;
 import io.tidemark.gateway.session.Sessions;
 import io.tidemark.gateway.session.info.SessionInfo;
+import io.tidemark.gateway.session.limit.DefaultDomains;
 import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
@@ -26,10 +27,12 @@ final class JetStreamService implements InternalService {
     private final ApiRouter api;
     private final Gateway gateway;
     private final String ofDomain;
+    private final DefaultDomains defaultDomains;
     private final Map<Integer, ApiLoop> loops = new ConcurrentHashMap<>();
 
     /** {@code ofDomain} is the API prefix of this node's JetStream domain; empty if the node has no domain. */
-    JetStreamService(ApiRouter api, Gateway gateway, String ofDomain) {
+    JetStreamService(ApiRouter api, Gateway gateway, String ofDomain, DefaultDomains defaultDomains) {
+        this.defaultDomains = defaultDomains;
         this.ofDomain = ofDomain;
         this.api = api;
         this.gateway = gateway;
@@ -40,6 +43,9 @@ final class JetStreamService implements InternalService {
         Requester requester = request.requester();
         if (request.subject().startsWith("$JS.API.") && usesImportedApiOnly(requester.account())) {
             return false;
+        }
+        if (defaultDomains.sharesApi(requester.account()) && api.isDisabledFor(requester.account())) {
+            return false; // the other side of a leaf node connection answers
         }
         ApiLoop loop = loops.get(requester.loop());
         if (loop == null) {

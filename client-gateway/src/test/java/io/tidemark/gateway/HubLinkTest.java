@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.key.HubCredentials;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.gateway.session.LeafRemote.Hub;
 import io.tidemark.gateway.session.info.LeafInfo;
@@ -34,7 +35,11 @@ class HubLinkTest {
 
     private void link(Hub... hubs) {
         HubCredentials login = new HubCredentials("", "", "", null);
-        leaf.get().link(List.of(new LeafRemote(List.of(hubs), "$G", login, null, List.of(), List.of())), () -> true);
+        leaf.get()
+                .link(
+                        List.of(new LeafRemote(List.of(hubs), "$G", login, null, List.of(), List.of())),
+                        LeafSettings.DEFAULT,
+                        () -> true);
     }
 
     /** Repeats the request until the responder's interest has reached the other side. */

@@ -5,6 +5,7 @@ import io.tidemark.gateway.listener.TlsSettings.Identity;
 import io.tidemark.gateway.listener.TlsSettings.Version;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +118,18 @@ record TlsFixture(
         } catch (GeneralSecurityException broken) {
             throw new IllegalStateException(broken);
         }
+    }
+
+    /** Writes a Java trust store with the test authority. */
+    static Path trustStore(Path directory) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setCertificateEntry("ca", certificate("ca"));
+        Path file = directory.resolve("trusted.jks");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, new char[0]);
+        }
+        return file;
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

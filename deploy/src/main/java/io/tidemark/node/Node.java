@@ -172,7 +172,8 @@ final class Node implements AutoCloseable {
         announceListeners(ports);
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
         if (leafNodes != null) {
-            gateway.link(leafNodes.remotes(), new HubLinkOwner(facts.serverName(), this::backend));
+            gateway.link(
+                    leafNodes.remotes(), leafNodes.settings(), new HubLinkOwner(facts.serverName(), this::backend));
         }
         writeFiles();
         LOG.info("Server is ready");
@@ -255,7 +256,7 @@ final class Node implements AutoCloseable {
             NodeConfig.Cluster cluster = next.cluster();
             if (cluster != null && cluster.tls() != null) {
                 // Links pick up renewed certificate files on their own; a reload only validates the files.
-                Tls.betweenNodes(cluster.tls());
+                Tls.betweenNodes(cluster.tls(), cluster.routeHosts());
             }
             listeners = GatewaySettings.listenerSpecs(next);
             monitorTls = next.encryption().monitor()
@@ -264,7 +265,10 @@ final class Node implements AutoCloseable {
         } catch (TlsException unusable) {
             throw new ConfigException(String.valueOf(unusable.getMessage()));
         }
-        Logs.configure(next.logging());
+        // An unchanged syslog isn't dialled again, so that its outage can't prevent a reload.
+        if (next.logging().syslog() == null || !next.logging().equals(config.logging())) {
+            Logs.configure(next.logging());
+        }
         access.reload(next, gateway);
         gateway.reload(
                 GatewaySettings.sessions(next, access),

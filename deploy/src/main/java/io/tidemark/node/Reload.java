@@ -59,6 +59,9 @@ final class Reload {
         fixed("SystemAccount", config -> config.authorization().systemAccount());
         fixed("TrustedOperators", Reload::trust);
         fixed("Cluster", Reload::fixedOfCluster);
+        fixed("Cluster.Routes (hosts that TLS without ca_file trusts)", Reload::trustedHosts);
+        fixed("JsAccDefaultDomain", NodeConfig::defaultDomains);
+        fixed("LeafNode.IsolateLeafnodeInterest", Reload::isolatesHubs);
         fixed("JetStream", Reload::fixedOfStore);
         onlyRaised(
                 "JetStreamMaxMemory",
@@ -97,13 +100,16 @@ final class Reload {
                 all.uniqueTag(),
                 all.maxBufferedMessages(),
                 all.maxBufferedBytes(),
-                all.maxRequests());
+                all.maxRequests(),
+                0);
     }
 
     /** The operators and their resolver, without the settings for individual accounts. */
     private static NodeConfig.@Nullable Operators trust(NodeConfig config) {
         NodeConfig.Operators all = config.operators();
-        return all == null ? null : new NodeConfig.Operators(all.tokens(), all.resolver(), Map.of(), Set.of(), "");
+        return all == null
+                ? null
+                : new NodeConfig.Operators(all.tokens(), all.keys(), all.resolver(), Map.of(), Set.of(), "");
     }
 
     private static NodeConfig.@Nullable Cluster fixedOfCluster(NodeConfig config) {
@@ -120,6 +126,20 @@ final class Reload {
                         true,
                         all.credentials().stream().distinct().toList(),
                         all.tls());
+    }
+
+    private static Set<String> trustedHosts(NodeConfig config) {
+        NodeConfig.Cluster cluster = config.cluster();
+        return cluster != null && cluster.tls() != null && cluster.tls().trustsPublicCertificates()
+                ? cluster.routeHosts()
+                : Set.of();
+    }
+
+    private static boolean isolatesHubs(NodeConfig config) {
+        NodeConfig.LeafNodes leafNodes = config.leafNodes();
+        return leafNodes != null
+                && !leafNodes.remotes().isEmpty()
+                && leafNodes.settings().isolatesInterest();
     }
 
     private static List<Hub> hubs(NodeConfig config) {
@@ -179,6 +199,16 @@ final class Reload {
         changed("trace", config -> config.logging().trace());
         changed("logtime", config -> config.logging().time());
         changed("log_file", config -> config.logging().file());
+        changed("logfile_size_limit", config -> config.logging().rotation().sizeLimitBytes());
+        changed("logfile_max_num", config -> config.logging().rotation().maxFiles());
+        changed(
+                "syslog",
+                config -> config.logging().syslog() == null
+                        ? "off"
+                        : config.logging().syslog().address());
+        changed("proxy_protocol", config -> config.protocol().proxyHeader());
+        changed("no_header_support", config -> !config.protocol().headers());
+        changed("default_max_consumers", config -> config.jetStream().defaultMaxConsumers());
         limit("max_control_line", Limits::maxControlLine);
         limit("max_payload", Limits::maxPayload);
         limit("max_pending", Limits::maxPending);

@@ -64,7 +64,7 @@ class MainTest {
                 "--routes,nats://127.0.0.1:1 | solicited routes require cluster capabilities, e.g. --cluster",
                 "--cluster,nats://127.0.0.1:x | --cluster: could not parse address string \"127.0.0.1:x\"",
                 "-a,127.0.0.1,-l,/no/such/log | error opening file: open /no/such/log: no such file or directory",
-                "--syslog | flag -s is not supported yet",
+                "-r,nowhere | --remote_syslog: remote_syslog must be udp://HOST:PORT, tcp://HOST:PORT or unix:///PATH",
             })
     void theProgramExitsOnAConfigurationError(String line, String message) {
         assertThat(run(line.split(","))).isEqualTo(1);

@@ -323,7 +323,13 @@ final class ConsumerApi {
                     named, stream.config(), limits.server(), RandomName.of(GENERATED_NAME_LENGTH));
             return call.with(
                     completed,
-                    config -> put(call, stream.id(), config, request.action(), limits.maxConsumers(), MAX_ATTEMPTS));
+                    config -> put(
+                            call,
+                            stream.id(),
+                            config,
+                            request.action(),
+                            services.accounts().maxConsumers(limits, stream.config()),
+                            MAX_ATTEMPTS));
         });
     }
 

@@ -12,13 +12,16 @@ import javax.net.ssl.X509TrustManager;
 /**
  * The trust manager for links between nodes. Trusts every certificate signed by the configured authorities without
  * verifying the host name, because nodes are dialled at addresses that they gossip. Also checks pinned keys, the TLS
- * version and the cipher suite, because gRPC overrides those settings on the engine.
+ * version and the cipher suite, because gRPC overrides those settings on the engine. A certificate of the
+ * system's authorities must be pinned, or be for one of the {@link NodeHosts}.
  */
 final class AuthorityTrustCheck extends X509ExtendedTrustManager {
     private final X509TrustManager authorities;
     private final TlsSettings settings;
+    private final NodeHosts hosts;
 
-    AuthorityTrustCheck(X509TrustManager authorities, TlsSettings settings) {
+    AuthorityTrustCheck(X509TrustManager authorities, TlsSettings settings, NodeHosts hosts) {
+        this.hosts = hosts;
         this.settings = settings;
         this.authorities = authorities;
     }
@@ -26,13 +29,13 @@ final class AuthorityTrustCheck extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
         authorities.checkClientTrusted(chain, kind);
-        checkPinned(chain);
+        checkIdentity(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
         authorities.checkServerTrusted(chain, kind);
-        checkPinned(chain);
+        checkIdentity(chain);
     }
 
     @Override
@@ -57,7 +60,10 @@ final class AuthorityTrustCheck extends X509ExtendedTrustManager {
         check(engine.getHandshakeSession());
     }
 
-    private void checkPinned(X509Certificate[] chain) throws CertificateException {
+    private void checkIdentity(X509Certificate[] chain) throws CertificateException {
+        if (settings.trustsPublicCertificates()) {
+            hosts.check(chain[0]);
+        }
         if (!Tls.accepts(settings, List.of(chain))) {
             throw new CertificateException("the other node's key isn't in pinned_certs");
         }
@@ -76,6 +82,7 @@ final class AuthorityTrustCheck extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        // The names of all the system's authorities may not fit into a handshake message.
+        return settings.authorities() == null ? new X509Certificate[0] : authorities.getAcceptedIssuers();
     }
 }

@@ -32,8 +32,20 @@ public record ListenerConfig(
         @Nullable Tls tls,
         boolean allowPlain,
         @Nullable WebSocketSettings webSocket,
-        @Nullable LeafSettings leafs) {
+        @Nullable LeafSettings leafs,
+        ClientProtocol protocol) {
     private static final AttributeKey<Credentials> SHOWN = AttributeKey.valueOf(ListenerConfig.class, "shown");
+
+    /** A listener with the default protocol. */
+    public ListenerConfig(
+            String host,
+            int port,
+            @Nullable Tls tls,
+            boolean allowPlain,
+            @Nullable WebSocketSettings webSocket,
+            @Nullable LeafSettings leafs) {
+        this(host, port, tls, allowPlain, webSocket, leafs, ClientProtocol.DEFAULT);
+    }
 
     /** A listener for clients. */
     public ListenerConfig(
@@ -58,9 +70,12 @@ public record ListenerConfig(
     }
 
     /**
-     * Adds the TLS and WebSocket handlers. The last one fires {@code channelActive}, upon which the session sends INFO.
+     * Adds the PROXY, TLS and WebSocket handlers. The last one fires {@code channelActive}, upon which the session sends INFO.
      */
     public void addStages(ChannelPipeline pipeline) {
+        if (protocol.proxyHeader()) {
+            pipeline.addLast(new ProxyHeader());
+        }
         if (webSocket != null) {
             if (tls != null) {
                 pipeline.addLast(
@@ -84,11 +99,11 @@ public record ListenerConfig(
         }
     }
 
-    /** The TLS fields of this listener's INFO. */
+    /** The transport fields of this listener's INFO. */
     public ServerInfo.Transport transport() {
         return tls == null
-                ? ServerInfo.Transport.PLAIN
-                : new ServerInfo.Transport(!allowPlain, tls.settings().verify(), allowPlain);
+                ? new ServerInfo.Transport(false, false, false, protocol.headers())
+                : new ServerInfo.Transport(!allowPlain, tls.settings().verify(), allowPlain, protocol.headers());
     }
 
     /** The authentication timeout, including time for the TLS handshake. */
@@ -134,7 +149,7 @@ public record ListenerConfig(
 
     /** The remote IP address; empty if there is none. */
     public static String addressOf(Channel channel) {
-        return channel.remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
+        return ProxyHeader.clientOf(channel) instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
     }

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.tidemark.gateway.access.AuthExecutor;
 import io.tidemark.gateway.listener.TlsSettings.Version;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.MessageDigest;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -60,40 +62,44 @@ public final class Tls {
 
     /**
      * The context for connections between nodes, in both directions. Each side must present a certificate signed by the
-     * configured authorities. Throws {@link TlsException}.
+     * configured authorities, or else by the system's; {@link NodeHosts} explains {@code routeHosts}. Throws
+     * {@link TlsException}.
      */
-    public static SSLContext betweenNodes(TlsSettings settings) {
-        return ReloadingSslContext.of(settings, () -> readBetweenNodes(settings));
+    public static SSLContext betweenNodes(TlsSettings settings, Set<String> routeHosts) {
+        return ReloadingSslContext.of(settings, () -> readBetweenNodes(settings, routeHosts));
     }
 
-    private static SSLContext readBetweenNodes(TlsSettings settings) {
+    private static SSLContext readBetweenNodes(TlsSettings settings, Set<String> routeHosts) {
         if (settings.mapToUser()) {
             throw new TlsException("verify_and_map isn't supported between nodes: use pinned_certs", null);
         }
-        if (settings.authorities() == null) {
-            throw new TlsException("TLS between nodes needs a ca_file: whoever it has signed is let in", null);
-        }
         try {
-            KeyStore authorities = KeyStore.getInstance("PKCS12");
-            authorities.load(null, null);
-            int number = 0;
-            for (X509Certificate authority :
-                    PemFile.read(settings.authorities()).certificates()) {
-                authorities.setCertificateEntry("authority" + number++, authority);
-            }
+            TlsIdentities identities = new TlsIdentities(settings.identities());
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(authorities);
+            trust.init(settings.authorities() == null ? null : authorities(settings.authorities()));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {new TlsIdentities(settings.identities())},
+                    new KeyManager[] {identities},
                     new TrustManager[] {
-                        new AuthorityTrustCheck((X509TrustManager) trust.getTrustManagers()[0], settings)
+                        new AuthorityTrustCheck(
+                                (X509TrustManager) trust.getTrustManagers()[0],
+                                settings,
+                                new NodeHosts(routeHosts, identities.getCertificateChain("0")[0]))
                     },
                     null);
             return context;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException unusable) {
             throw new TlsException("TLS between nodes can't be set up: " + unusable.getMessage(), unusable);
         }
+    }
+
+    private static KeyStore authorities(Path file) throws GeneralSecurityException, IOException {
+        KeyStore authorities = KeyStore.getInstance("PKCS12");
+        authorities.load(null, null);
+        for (X509Certificate authority : PemFile.read(file).certificates()) {
+            authorities.setCertificateEntry("authority" + authorities.size(), authority);
+        }
+        return authorities;
     }
 
     /** The cipher suites to offer: the configured TLS 1.2 suites and all TLS 1.3 suites. */

@@ -35,6 +35,11 @@ public record TlsSettings(
         cipherSuites = List.copyOf(cipherSuites);
     }
 
+    /** Whether anybody can obtain a trusted certificate, because neither authorities nor keys are named. */
+    public boolean trustsPublicCertificates() {
+        return authorities == null && pinned.isEmpty();
+    }
+
     /** A certificate with its chain, and its key: PEM files, which may be the same. */
     public record Identity(Path certificate, Path key) {}
 

@@ -73,6 +73,10 @@ final class Admission {
         return boundListener.listener().type();
     }
 
+    boolean offersHeaders() {
+        return boundListener.listener().protocol().headers();
+    }
+
     boolean isLeafListener() {
         return boundListener.listener().type() == ConnectionType.LEAFNODE;
     }

@@ -64,6 +64,11 @@ final class ClientState {
         return me == null ? "" : me.account();
     }
 
+    /** The subject with the account's default JetStream domain, if one applies. */
+    String inDefaultDomain(String subject) {
+        return setup.defaultDomains().qualify(account(), subject, setup.authenticator());
+    }
+
     /** The reply subjects that the client may respond to. */
     ResponsePermissions replies() {
         return replies;

@@ -214,18 +214,18 @@ public final class ConnectionAcceptor implements AutoCloseable {
      *
      * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
-    public void link(List<LeafRemote> remotes, BooleanSupplier isChosen) {
+    public void link(List<LeafRemote> remotes, LeafSettings settings, BooleanSupplier isChosen) {
         for (LeafRemote remote : remotes) {
             GatewayLoop loop = anyLoop(remote.hashCode());
-            HubLink link =
-                    new HubLink(remote, isChosen, (address, handshake) -> handshake(loop, address, handshake), loop);
+            HubLink link = new HubLink(
+                    remote, isChosen, (address, handshake) -> handshake(loop, settings, address, handshake), loop);
             loop.eventLoop().scheduleWithFixedDelay(link::check, 0, LINK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private CompletableFuture<Channel> handshake(
-            GatewayLoop loop, InetSocketAddress address, OutboundLeafHandshake handshake) {
-        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, LeafSettings.DEFAULT);
+            GatewayLoop loop, LeafSettings settings, InetSocketAddress address, OutboundLeafHandshake handshake) {
+        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, settings);
         BoundListener boundListener = new BoundListener(listenerConfig, 0, new ServerInfo.Listening("", 0));
         CompletableFuture<Channel> opened = new CompletableFuture<>();
         new Bootstrap()

@@ -183,8 +183,9 @@ final class LeafConnection implements Leaf, Publisher {
                 && Objects.requireNonNull(client.user()).publish().permitsSubscription(subject, "");
     }
 
-    private static boolean isOwn(String subject) {
-        return OWN_SUBJECTS.stream().anyMatch(subject::startsWith);
+    private boolean isOwn(String subject) {
+        return OWN_SUBJECTS.stream().anyMatch(subject::startsWith)
+                && (subject.startsWith("$SYS.") || !setup.defaultDomains().sharesApi(client.account()));
     }
 
     void listen(ClientOp.Interest interest) {

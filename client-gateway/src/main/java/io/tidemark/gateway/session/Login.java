@@ -77,7 +77,8 @@ final class Login {
             session.close(CloseReason.PROTOCOL_VIOLATION);
             return;
         }
-        ConnectOptions wanted = read.get();
+        ConnectOptions wanted =
+                admission.offersHeaders() ? read.get() : read.get().withoutHeaders();
         client.options(wanted);
         if (wanted.accountGiven()) {
             refuse(Refusal.VIOLATION);

@@ -9,6 +9,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.listener.ProxyHeader;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.SessionInfo;
@@ -462,7 +463,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
                 .info(client.user() == null ? setup.limits().maxPayload() : client.maxPayload())
                 .forClient(new ServerInfo.Client(
                         id,
-                        description.address(),
+                        ProxyHeader.isAwaited(channel) ? "" : description.address(),
                         connectInfo,
                         account,
                         setup.authenticator().isSystemAccount(account)));

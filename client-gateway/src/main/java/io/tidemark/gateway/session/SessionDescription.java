@@ -3,6 +3,7 @@ package io.tidemark.gateway.session;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.tidemark.gateway.listener.ListenerConfig;
+import io.tidemark.gateway.listener.ProxyHeader;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.ClosedSubscriptions;
 import io.tidemark.gateway.session.info.OpenSubscriptions;
@@ -102,7 +103,7 @@ final class SessionDescription {
     }
 
     private int port() {
-        return channel.remoteAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0;
+        return ProxyHeader.clientOf(channel) instanceof InetSocketAddress inet ? inet.getPort() : 0;
     }
 
     String address() {

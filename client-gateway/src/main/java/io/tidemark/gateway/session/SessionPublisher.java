@@ -78,7 +78,8 @@ final class SessionPublisher implements Publisher {
         }
         writer.ok();
         RouteCache cache = client.routes();
-        Message message = new Message(router.mapped(cache, subject), reply, publish.headers(), publish.payload());
+        Message message = new Message(
+                router.mapped(cache, client.inDefaultDomain(subject)), reply, publish.headers(), publish.payload());
         trace = message.headers().isEmpty() ? null : MessageTrace.of(message, cache.account(), receiver.connection());
         if (trace != null && !client.mayPublish(trace.destination())) {
             writer.error("Permissions Violation for Publish to " + ProtocolWriter.quoted(trace.destination()));

@@ -3,6 +3,7 @@ package io.tidemark.gateway.session;
 import io.tidemark.gateway.access.Authenticator;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.info.SessionListener;
+import io.tidemark.gateway.session.limit.DefaultDomains;
 import io.tidemark.gateway.session.limit.SessionLimits;
 import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -52,6 +53,10 @@ final class SessionSetup {
     /** The current authenticator. */
     Authenticator authenticator() {
         return settings.authenticator();
+    }
+
+    DefaultDomains defaultDomains() {
+        return settings.defaultDomains();
     }
 
     SubjectRouter router() {

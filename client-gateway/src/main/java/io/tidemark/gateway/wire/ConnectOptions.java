@@ -11,6 +11,13 @@ public record ConnectOptions(
             0,
             false);
 
+    /** Returns a copy that doesn't ask for headers. */
+    public ConnectOptions withoutHeaders() {
+        Delivery plain =
+                new Delivery(delivery.verbose(), delivery.pedantic(), delivery.echo(), false, delivery.noResponders());
+        return new ConnectOptions(plain, credentials, software, protocol, accountGiven);
+    }
+
     /** The client's protocol and delivery options. */
     public record Delivery(boolean verbose, boolean pedantic, boolean echo, boolean headers, boolean noResponders) {}
 

@@ -21,9 +21,9 @@ public record ServerInfo(
     /** The authentication and transport requirements for clients. */
     public record Security(boolean authRequired, Transport transport, String nonce, String xkey) {}
 
-    /** The TLS requirements. {@code tlsAvailable} is true if TLS is optional. */
-    public record Transport(boolean tlsRequired, boolean tlsVerify, boolean tlsAvailable) {
-        public static final Transport PLAIN = new Transport(false, false, false);
+    /** The TLS requirements, and whether headers are offered. {@code tlsAvailable} is true if TLS is optional. */
+    public record Transport(boolean tlsRequired, boolean tlsVerify, boolean tlsAvailable, boolean headers) {
+        public static final Transport PLAIN = new Transport(false, false, false, true);
     }
 
     /**

@@ -17,6 +17,7 @@ import io.tidemark.node.config.NodeConfig.Resolver;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.storage.Bytes;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,7 +67,9 @@ final class AccountResolver {
                     resolver.kind() == Resolver.Kind.URL ? here.or(new UrlJwtResolver(resolver.place())) : here);
             LongSupplier now = () -> Instant.now().getEpochSecond();
             accounts = new JwtAccounts(
-                    TrustedOperators.of(operators.tokens(), systemAccount, now.getAsLong()),
+                    operators.keys().isEmpty()
+                            ? TrustedOperators.of(operators.tokens(), systemAccount, now.getAsLong())
+                            : new TrustedOperators(operators.keys(), Set.of()),
                     switch (resolver.kind()) {
                         case MEMORY, URL -> pushed;
                         case DIRECTORY -> here;

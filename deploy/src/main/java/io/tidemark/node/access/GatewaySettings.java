@@ -7,10 +7,12 @@ import io.tidemark.gateway.access.AuthConfig;
 import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.listener.ClientProtocol;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.listener.Tls;
 import io.tidemark.gateway.listener.TlsException;
 import io.tidemark.gateway.listener.TlsSettings;
+import io.tidemark.gateway.session.limit.DefaultDomains;
 import io.tidemark.gateway.session.limit.SessionLimits;
 import io.tidemark.gateway.session.limit.SessionSettings;
 import io.tidemark.gateway.wire.ServerInfo;
@@ -55,7 +57,8 @@ public final class GatewaySettings {
 
     /** The settings of client sessions, at startup and on reload. */
     public static SessionSettings sessions(NodeConfig config, AccessControl access) {
-        return new SessionSettings(limits(config), access.authenticator(config));
+        return new SessionSettings(
+                limits(config), access.authenticator(config), new DefaultDomains(config.defaultDomains()));
     }
 
     /** The listeners, with the standard client listener first. Reads the certificates; throws {@link TlsException}. */
@@ -68,13 +71,22 @@ public final class GatewaySettings {
                         config.client().port(),
                         tls(encryption.tls()),
                         encryption.allowPlain(),
-                        null),
+                        null,
+                        null,
+                        config.protocol()),
                 config.clientAdvertise()));
         NodeConfig.WebSocket webSocket = config.webSocket();
         if (webSocket != null) {
             NodeConfig.Listen listen = webSocket.listen();
             listenerSpecs.add(new ListenerSpec(
-                    new ListenerConfig(listen.host(), listen.port(), tls(webSocket.tls()), false, webSocket.settings()),
+                    new ListenerConfig(
+                            listen.host(),
+                            listen.port(),
+                            tls(webSocket.tls()),
+                            false,
+                            webSocket.settings(),
+                            null,
+                            new ClientProtocol(false, config.protocol().headers())),
                     webSocket.advertise()));
         }
         NodeConfig.LeafNodes leafNodes = config.leafNodes();

@@ -125,7 +125,7 @@ public final class Backend implements AutoCloseable {
     /** Null if traffic between nodes is unencrypted. Throws {@link StartException}. */
     static @Nullable SSLContext tls(NodeConfig.Cluster cluster) {
         try {
-            return cluster.tls() == null ? null : Tls.betweenNodes(cluster.tls());
+            return cluster.tls() == null ? null : Tls.betweenNodes(cluster.tls(), cluster.routeHosts());
         } catch (TlsException unusable) {
             throw new StartException("cluster.tls: " + unusable.getMessage(), unusable);
         }

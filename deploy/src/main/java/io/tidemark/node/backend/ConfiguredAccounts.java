@@ -5,6 +5,7 @@ import io.tidemark.gateway.access.Account.StoreCaps;
 import io.tidemark.gateway.api.request.JetStreamAccounts;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.stream.model.config.ServerLimits;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,20 +18,22 @@ public final class ConfiguredAccounts implements JetStreamAccounts {
     private final Function<String, Optional<Account>> signed;
     private volatile NodeConfig.Authorization authorization;
     private volatile Map<String, AccountLimits> limits;
+    private volatile int defaultMaxConsumers;
 
     /** {@code signed} looks up accounts that aren't in the configuration. */
-    ConfiguredAccounts(
-            NodeConfig.Authorization authorization, ServerLimits server, Function<String, Optional<Account>> signed) {
+    ConfiguredAccounts(NodeConfig config, ServerLimits server, Function<String, Optional<Account>> signed) {
         this.server = server;
         this.signed = signed;
-        this.authorization = authorization;
+        this.authorization = config.authorization();
+        this.defaultMaxConsumers = config.jetStream().defaultMaxConsumers();
         this.limits = limits(authorization);
     }
 
     /** Replaces the accounts on reload. */
-    void update(NodeConfig.Authorization changed) {
-        limits = limits(changed);
-        authorization = changed;
+    void update(NodeConfig changed) {
+        limits = limits(changed.authorization());
+        authorization = changed.authorization();
+        defaultMaxConsumers = changed.jetStream().defaultMaxConsumers();
     }
 
     private Map<String, AccountLimits> limits(NodeConfig.Authorization from) {
@@ -65,5 +68,11 @@ public final class ConfiguredAccounts implements JetStreamAccounts {
     @Override
     public boolean isSystem(String account) {
         return account.equals(authorization.systemAccount());
+    }
+
+    @Override
+    public int maxConsumers(AccountLimits account, StreamConfig stream) {
+        boolean isLimited = account.maxConsumers() > 0 || stream.limits().maxConsumers() > 0;
+        return isLimited || defaultMaxConsumers <= 0 ? account.maxConsumers() : defaultMaxConsumers;
     }
 }

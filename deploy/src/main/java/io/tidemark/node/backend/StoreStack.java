@@ -133,7 +133,7 @@ public final class StoreStack implements AutoCloseable {
 
     private StoreStack(Dependencies around, HostFactory hosts) {
         config = around.config();
-        accounts = new ConfiguredAccounts(config.authorization(), serverLimits(), around.gateway()::account);
+        accounts = new ConfiguredAccounts(config, serverLimits(), around.gateway()::account);
         Routes routes = around.routes();
         Gateway gateway = around.gateway();
         StandaloneNode alone = new StandaloneNode();
@@ -490,7 +490,7 @@ public final class StoreStack implements AutoCloseable {
     /** Applies the accounts, templates, limits and tags of a reloaded configuration. */
     void reload(NodeConfig next, NodeFacts facts, NodeAddresses addresses) {
         config = next;
-        accounts.update(next.authorization());
+        accounts.update(next);
         templates.configure(next.templates());
         groups.limits(facts.storeLimits(next.jetStream()));
         membership.reconfigure(setup(addresses));

@@ -1,5 +1,6 @@
 package io.tidemark.node.config;
 
+import io.tidemark.gateway.listener.SyslogSocket;
 import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.syntax.ConfigValue.NumberValue;
@@ -7,9 +8,15 @@ import io.tidemark.raft.ClusterSecret.Credentials;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses hosts and ports from the configuration file and the command line. */
 final class Addresses {
+    private static final Pattern TOKEN = Pattern.compile("(?:[a-z-]+://)?([^:/@]*)@[^@]*");
+    private static final Pattern SYSLOG = Pattern.compile("(udp|tcp)://([^/]*:[0-9]+)/?|unix://(/.+)");
+
     private Addresses() {}
 
     /** A port alone, or {@code host:port}. */
@@ -55,14 +62,12 @@ final class Addresses {
         return Optional.of(new Credentials(unescaped(cell, parts[0]), unescaped(cell, parts[1])));
     }
 
-    /** Like {@link #credentials}. A token alone is ignored, as in nats-server, whose routes take no tokens. */
+    /** Like {@link #credentials}. A token counts as a user without a password, as in nats-server. */
     static Optional<Credentials> routeCredentials(Cell cell, String url) {
-        if (url.matches("([a-z-]+://)?[^:/@]*@[^@]*")) {
-            cell.problems()
-                    .warn("A token in a route URL has no effect: use cluster.authorization with a user and a password");
-            return Optional.empty();
-        }
-        return credentials(cell, url);
+        Matcher token = TOKEN.matcher(url);
+        return token.matches()
+                ? Optional.of(new Credentials(unescaped(cell, token.group(1)), ""))
+                : credentials(cell, url);
     }
 
     /** Decodes a percent-encoded part of a URL. */
@@ -72,5 +77,27 @@ final class Addresses {
         } catch (IllegalArgumentException bad) {
             throw cell.problems().at(cell.place(), "the address's user or password isn't escaped as URLs are");
         }
+    }
+
+    /** The address of a syslog daemon; null if the value is empty or false. */
+    static SyslogSocket.@Nullable Address syslog(Cell cell) {
+        if (cell.isOff() || cell.text().isEmpty()) {
+            return null;
+        }
+        Matcher url = SYSLOG.matcher(cell.text());
+        if (url.matches()) {
+            if (url.group(3) != null) {
+                return new SyslogSocket.Address(SyslogSocket.Network.UNIX, url.group(3), 0);
+            }
+            Listen at = parse(cell, url.group(2), "127.0.0.1");
+            if (at.port() <= Listen.MAX_PORT) {
+                return new SyslogSocket.Address(
+                        url.group(1).equals("udp") ? SyslogSocket.Network.UDP : SyslogSocket.Network.TCP,
+                        at.host(),
+                        at.port());
+            }
+        }
+        throw cell.problems()
+                .at(cell.place(), "remote_syslog must be udp://HOST:PORT, tcp://HOST:PORT or unix:///PATH");
     }
 }

@@ -89,7 +89,8 @@ final class ClusterKeys {
                                 "tls",
                                 "none",
                                 "Mutual TLS between nodes: `cert_file`, `key_file` and `ca_file`. Every"
-                                        + " node must present a certificate signed by that CA.",
+                                        + " node must present a certificate signed by that CA, or else by"
+                                        + " [one of the system](security.md#cluster-authentication-and-tls).",
                                 (draft, value) -> draft.tls = TlsKeys.read(value)),
                         refused("permissions"),
                         refused("accounts")));

@@ -31,7 +31,8 @@ public record CommandLine(Map<String, String> values, List<String> words) {
     private enum Takes {
         SWITCH,
         TEXT,
-        NUMBER
+        NUMBER,
+        BYTES
     }
 
     private record Flag(Takes takes, String description, List<String> names) {}
@@ -57,7 +58,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
             flag(Takes.SWITCH, "Timestamp log lines in UTC", "logtime_utc"),
             flag(Takes.SWITCH, "Log to syslog", "s", "syslog"),
             flag(Takes.TEXT, "Log to a syslog server", "r", "remote_syslog"),
-            flag(Takes.NUMBER, "Log file size limit", "log_size_limit"),
+            flag(Takes.BYTES, "Size in bytes at which the log file is rotated", "log_size_limit"),
             flag(Takes.NUMBER, "Maximum traced message length", "max_traced_msg_len"),
             flag(Takes.SWITCH, "Log debugging information", "D", "debug"),
             flag(Takes.SWITCH, "Trace the protocol", "V", "trace"),
@@ -189,7 +190,7 @@ public record CommandLine(Map<String, String> values, List<String> words) {
                 names.add((name.length() <= 3 && flag.names().indexOf(name) == 0 ? "-" : "--") + name);
             }
             String left = String.join(", ", names)
-                    + (flag.takes() == Takes.SWITCH ? "" : flag.takes() == Takes.NUMBER ? " <n>" : " <value>");
+                    + (flag.takes() == Takes.SWITCH ? "" : flag.takes() == Takes.TEXT ? " <value>" : " <n>");
             usage.append(String.format("    %-38s %s%n", left, flag.description()));
         }
         return usage.append(COMMANDS).toString();
@@ -204,9 +205,9 @@ public record CommandLine(Map<String, String> values, List<String> words) {
                     throw new UsageException("invalid boolean value \"" + value + "\" for -" + name + ": parse error");
             };
         }
-        if (flag.takes() == Takes.NUMBER) {
+        if (flag.takes() != Takes.TEXT) {
             try {
-                return Integer.toString(Integer.parseInt(value));
+                return Long.toString(flag.takes() == Takes.BYTES ? Long.parseLong(value) : Integer.parseInt(value));
             } catch (NumberFormatException bad) {
                 throw new UsageException("invalid value \"" + value + "\" for flag -" + name + ": parse error");
             }

@@ -3,6 +3,7 @@ package io.tidemark.node.config;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.listener.SyslogSocket;
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.node.config.LeafNodeKeys.LeafNodesDraft;
 import io.tidemark.node.config.NodeConfig.Account;
@@ -51,6 +52,8 @@ final class ConfigDraft {
     TlsDraft tls;
 
     boolean allowNonTls;
+    boolean proxyProtocol;
+    boolean noHeaders;
 
     @Nullable
     WebSocketDraft webSocket;
@@ -60,6 +63,10 @@ final class ConfigDraft {
     boolean trace;
     boolean logTime = true;
     boolean logUtc;
+    long logSizeLimit;
+    long logMaxFiles;
+    boolean syslog;
+    SyslogSocket.@Nullable Address remoteSyslog;
 
     @Nullable
     Path logFile;
@@ -99,6 +106,9 @@ final class ConfigDraft {
     String noAuthUser = "";
     String systemAccount = "$SYS";
     boolean systemAccountGiven;
+    boolean noSystemAccount;
+    Set<String> trustedKeys = Set.of();
+    Map<String, String> defaultDomains = Map.of();
     final List<String> operators = new ArrayList<>();
     NodeConfig.Resolver resolver = NodeConfig.Resolver.MEMORY;
     Map<String, String> preloaded = Map.of();
@@ -132,6 +142,7 @@ final class ConfigDraft {
         int maxBufferedMessages;
         long maxBufferedBytes;
         int maxRequests;
+        int defaultMaxConsumers;
         List<ConfigSection.Cell> templates = List.of();
     }
 

@@ -12,6 +12,7 @@ import io.tidemark.node.config.syntax.ConfigValue.TextValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
  * @param <D> what the rows change
  */
 final class ConfigSection<D> {
+    private static final Pattern SIZE = Pattern.compile("(-?[0-9]{1,18})([kKmMgGtT]?)[bB]?");
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?)(ns|us|µs|ms|s|m|h)");
 
     /** How a key is treated. */
@@ -94,6 +96,11 @@ final class ConfigSection<D> {
             return (int) number;
         }
 
+        /** A feature that is or was unsupported may be set to false, whatever its type. */
+        boolean isOff() {
+            return value instanceof BoolValue bool && !bool.value();
+        }
+
         boolean flag() {
             if (value instanceof BoolValue bool) {
                 return bool.value();
@@ -104,13 +111,24 @@ final class ConfigSection<D> {
         /** A size: a number with its suffix, or a string like {@code 10G} (powers of 1024). */
         long size() {
             if (value instanceof TextValue text) {
-                Matcher size = Pattern.compile("(-?[0-9]+)([kKmMgGtT]?)[bB]?").matcher(text.text());
+                Matcher size = SIZE.matcher(text.text());
                 if (size.matches()) {
                     int power = "kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT)) + 1;
                     return Long.parseLong(size.group(1)) << (size.group(2).isEmpty() ? 0 : 10 * power);
                 }
             }
             return number();
+        }
+
+        /** For a limit that releases ignored whatever its value: anything but a size gives a warning, and 0. */
+        long sizeOrWarning() {
+            if (value instanceof NumberValue
+                    || (value instanceof TextValue text
+                            && SIZE.matcher(text.text()).matches())) {
+                return size();
+            }
+            problems.warn("Configuration key \"" + key + "\" has no effect: its value isn't a number");
+            return 0;
         }
 
         /** A Go duration, or whole seconds with a warning. */
@@ -160,6 +178,15 @@ final class ConfigSection<D> {
                 return map;
             }
             throw problems.wrongType(this, "map[string]interface {}");
+        }
+
+        /** The values of a map that holds only names or texts, by key. */
+        Map<String, String> words() {
+            Map<String, String> words = new LinkedHashMap<>();
+            map().entries()
+                    .forEach((name, entry) ->
+                            words.put(name, new Cell(entry.place(), name, entry.value(), problems).word()));
+            return words;
         }
 
         /** The elements of an array, or a list of just this value. */
@@ -224,10 +251,11 @@ final class ConfigSection<D> {
                 }
                 continue;
             }
+            Cell cell = new Cell(entry.place(), entry.key(), entry.value(), problems);
             switch (row.support()) {
                 case USED -> {
                     try {
-                        row.set().accept(draft, new Cell(entry.place(), entry.key(), entry.value(), problems));
+                        row.set().accept(draft, cell);
                     } catch (Problems.Noted noted) {
                         // The error is already recorded; go on to check the remaining keys.
                         continue;
@@ -235,17 +263,12 @@ final class ConfigSection<D> {
                 }
                 case IGNORED -> problems.warn("Configuration key \"" + path(entry.key()) + "\" has no effect");
                 case REFUSED -> {
-                    if (!isOff(entry.value())) {
+                    if (!cell.isOff()) {
                         problems.add(entry.place(), "field \"" + path(entry.key()) + "\" is not supported yet");
                     }
                 }
             }
         }
-    }
-
-    /** An unsupported feature may be set to false. */
-    private static boolean isOff(ConfigValue value) {
-        return value instanceof BoolValue bool && !bool.value();
     }
 
     private String path(String key) {

@@ -19,8 +19,8 @@ final class FlagOverrides {
     }
 
     void apply(ConfigDraft draft) {
-        refuse("s", "r", "profile");
-        ignore("log_size_limit", "max_traced_msg_len", "connect_retries");
+        refuse("profile");
+        ignore("max_traced_msg_len", "connect_retries");
         server(draft);
         log(draft);
         encryption(draft);
@@ -61,6 +61,9 @@ final class FlagOverrides {
 
     private void log(ConfigDraft draft) {
         text("l", value -> draft.logFile = Path.of(value));
+        text("log_size_limit", value -> draft.logSizeLimit = Long.parseLong(value));
+        text("s", value -> draft.syslog = Boolean.parseBoolean(value));
+        text("r", value -> draft.remoteSyslog = Addresses.syslog(cell("remote_syslog", value)));
         text("T", value -> draft.logTime = Boolean.parseBoolean(value));
         text("logtime_utc", value -> draft.logUtc = Boolean.parseBoolean(value));
         draft.debug |= flags.has("D") || flags.has("DV") || flags.has("DVV");

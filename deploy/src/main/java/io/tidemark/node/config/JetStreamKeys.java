@@ -130,7 +130,11 @@ final class JetStreamKeys {
                                 "unlimited",
                                 "Longest `duplicate_window` that a stream may set.",
                                 (draft, value) -> draft.duplicateWindow = value.duration()),
-                        refused("default_max_consumers"),
+                        used(
+                                "default_max_consumers",
+                                "unlimited",
+                                "Maximum number of consumers of a stream if neither it nor its account has a limit.",
+                                (draft, value) -> draft.defaultMaxConsumers = value.count()),
                         ignored("max_ha_assets", ""),
                         ignored("batch", "")));
     }

@@ -11,7 +11,6 @@ import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
-import io.tidemark.node.config.syntax.ConfigException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,10 +42,7 @@ final class LeafNodeKeys {
             if (listen.port() == 0 && remotes.isEmpty()) {
                 return null;
             }
-            if (isolatesInterest && !remotes.isEmpty()) {
-                throw new ConfigException(
-                        "leafnodes.isolate_leafnode_interest is not supported yet together with remotes");
-            }
+
             List<UserDraft> logins = user.isEmpty() ? users : List.of(single());
             return new NodeConfig.LeafNodes(
                     listen.port() == 0 ? null : listen,
@@ -119,7 +115,7 @@ final class LeafNodeKeys {
                         used(
                                 "isolate_leafnode_interest/isolate",
                                 "false",
-                                "Tell no leaf node of other leaf nodes' subscriptions. Refused together with `remotes`.",
+                                "Tell no leaf node or hub of the subscriptions of other leaf nodes and hubs.",
                                 (draft, value) -> draft.isolatesInterest = value.flag()),
                         ignored("no_advertise", ""),
                         ignored("compression", ""),

@@ -5,7 +5,9 @@ import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
 import io.tidemark.gateway.access.resolver.DirectoryJwtResolver;
 import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
+import io.tidemark.gateway.listener.ClientProtocol;
 import io.tidemark.gateway.listener.LeafSettings;
+import io.tidemark.gateway.listener.SyslogSocket;
 import io.tidemark.gateway.listener.TlsSettings;
 import io.tidemark.gateway.listener.WebSocketSettings;
 import io.tidemark.gateway.session.LeafRemote;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param serverName empty if none was given
  * @param monitor null if monitoring is off
+ * @param defaultDomains the JetStream domain that serves an account, by account
  * @param cluster null for a standalone node
  * @param warnings about settings that were accepted but have no effect; logged at startup
  */
@@ -31,6 +35,7 @@ public record NodeConfig(
         String serverName,
         Listen client,
         String clientAdvertise,
+        ClientProtocol protocol,
         Encryption encryption,
         @Nullable WebSocket webSocket,
         @Nullable LeafNodes leafNodes,
@@ -43,15 +48,19 @@ public record NodeConfig(
         Authorization authorization,
         @Nullable Operators operators,
         JetStream jetStream,
+        Map<String, String> defaultDomains,
         Templates templates,
         @Nullable Cluster cluster,
         List<String> warnings) {
     public NodeConfig {
         warnings = List.copyOf(warnings);
+        defaultDomains = Map.copyOf(defaultDomains);
     }
 
     /** A listen address; port -1 selects a free port. */
     public record Listen(String host, int port) {
+        public static final int MAX_PORT = 65_535;
+
         @Override
         public String toString() {
             return host + ":" + port;
@@ -129,13 +138,26 @@ public record NodeConfig(
         }
     }
 
-    /** The log settings. The log goes to standard error if {@code file} is null. */
+    /** The log settings. At most one of {@code file} and {@code syslog} is set; standard error is the default. */
     public record Logging(
             boolean debug,
             boolean trace,
             boolean time,
             boolean utc,
-            @Nullable Path file) {}
+            @Nullable Path file,
+            Rotation rotation,
+            @Nullable Syslog syslog) {
+        /** Without rotation and syslog. */
+        public Logging(boolean debug, boolean trace, boolean time, boolean utc, @Nullable Path file) {
+            this(debug, trace, time, utc, file, new Rotation(0, 0), null);
+        }
+    }
+
+    /** The limits of the log file; each applies only if positive. {@code maxFiles} includes the current file. */
+    public record Rotation(long sizeLimitBytes, long maxFiles) {}
+
+    /** A syslog daemon: that of {@code remote_syslog}, or else this machine's. */
+    public record Syslog(SyslogSocket.Address address, boolean isRemote) {}
 
     /**
      * The configuration file, and the files that the node writes for other programs. {@code digest} is that of the
@@ -167,7 +189,7 @@ public record NodeConfig(
      * @param token empty if no token is required
      * @param users the users of all accounts and of the authorization block
      * @param noAuthUser empty if there is none
-     * @param systemAccount the name of the system account
+     * @param systemAccount the name of the system account; empty if there is none
      * @param given whether there is an authorization block
      * @param imports the imports between accounts
      * @param callout null if there is no auth callout
@@ -243,18 +265,21 @@ public record NodeConfig(
      * The settings of operator mode, in which operators sign accounts and accounts sign users.
      *
      * @param tokens the operators' JWTs
+     * @param keys public keys that may sign accounts, given instead of JWTs
      * @param preloaded account JWTs by public key
      * @param pinnedAccounts the accounts whose users may connect; empty for all
      * @param sentinel the JWT assigned to clients that present none; empty if a JWT is required
      */
     public record Operators(
             List<String> tokens,
+            Set<String> keys,
             Resolver resolver,
             Map<String, String> preloaded,
             Set<String> pinnedAccounts,
             String sentinel) {
         public Operators {
             tokens = List.copyOf(tokens);
+            keys = Set.copyOf(keys);
             preloaded = Map.copyOf(preloaded);
             pinnedAccounts = Set.copyOf(pinnedAccounts);
         }
@@ -262,7 +287,7 @@ public record NodeConfig(
         /** Without the tokens, which are long. */
         @Override
         public String toString() {
-            return tokens.size() + " operators, " + resolver + " and " + preloaded.keySet();
+            return tokens.size() + " operators, keys " + keys + ", " + resolver + " and " + preloaded.keySet();
         }
     }
 
@@ -319,6 +344,7 @@ public record NodeConfig(
      * @param maxBufferedMessages the limit of messages in flight to one stream, as {@code maxBufferedBytes} is of
      *     bytes; 0 if not configured
      * @param maxRequests the limit of unanswered API requests; 0 if not configured
+     * @param defaultMaxConsumers the limit for streams without one of their own or their account; none unless positive
      */
     public record JetStream(
             boolean enabled,
@@ -335,7 +361,8 @@ public record NodeConfig(
             String uniqueTag,
             int maxBufferedMessages,
             long maxBufferedBytes,
-            int maxRequests) {
+            int maxRequests,
+            int defaultMaxConsumers) {
         public JetStream {
             tags = List.copyOf(tags);
         }
@@ -365,6 +392,13 @@ public record NodeConfig(
             routes = List.copyOf(routes);
             initialMembers = List.copyOf(initialMembers);
             credentials = List.copyOf(credentials);
+        }
+
+        /** The hosts of the routes. */
+        public Set<String> routeHosts() {
+            return routes.stream()
+                    .map(route -> route.substring(0, route.lastIndexOf(':')))
+                    .collect(Collectors.toUnmodifiableSet());
         }
 
         /** Whether any node that knows the cluster name can connect, even from another machine. */

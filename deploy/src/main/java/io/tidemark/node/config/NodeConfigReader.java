@@ -1,6 +1,8 @@
 package io.tidemark.node.config;
 
 import io.tidemark.gateway.access.jwt.TrustedOperators;
+import io.tidemark.gateway.listener.ClientProtocol;
+import io.tidemark.gateway.listener.SyslogSocket;
 import io.tidemark.meta.image.Templates;
 import io.tidemark.node.config.ConfigDraft.ClusterDraft;
 import io.tidemark.node.config.ConfigDraft.UserDraft;
@@ -89,6 +91,7 @@ final class NodeConfigReader {
                 draft.serverName,
                 new Listen(draft.host, draft.port),
                 draft.clientAdvertise,
+                new ClientProtocol(draft.proxyProtocol, !draft.noHeaders),
                 new NodeConfig.Encryption(
                         draft.tls == null ? null : draft.tls.settings(), draft.allowNonTls, draft.isMonitorEncrypted),
                 draft.webSocket == null ? null : draft.webSocket.config(),
@@ -96,15 +99,28 @@ final class NodeConfigReader {
                 monitor,
                 draft.monitorBasePath,
                 draft.monitorUsers,
-                new NodeConfig.Logging(draft.debug, draft.trace, draft.logTime, draft.logUtc, draft.logFile),
+                new NodeConfig.Logging(
+                        draft.debug,
+                        draft.trace,
+                        draft.logTime,
+                        draft.logUtc,
+                        draft.logFile,
+                        new NodeConfig.Rotation(draft.logSizeLimit, draft.logMaxFiles),
+                        syslog()),
                 files,
                 limits(),
                 authorization(),
-                draft.operators.isEmpty()
+                draft.operators.isEmpty() && draft.trustedKeys.isEmpty()
                         ? null
                         : new NodeConfig.Operators(
-                                draft.operators, draft.resolver, draft.preloaded, draft.pinnedAccounts, draft.sentinel),
+                                draft.operators,
+                                draft.trustedKeys,
+                                draft.resolver,
+                                draft.preloaded,
+                                draft.pinnedAccounts,
+                                draft.sentinel),
                 jetStream(),
+                draft.defaultDomains,
                 templates,
                 cluster(),
                 warnings);
@@ -129,6 +145,19 @@ final class NodeConfigReader {
                 positive(draft.writeDeadline, ConfigDraft.WRITE_DEADLINE),
                 draft.lameDuckDuration,
                 draft.lameDuckGrace);
+    }
+
+    /** A log file takes precedence over a remote daemon, and that over the local one. */
+    private NodeConfig.@Nullable Syslog syslog() {
+        if (draft.logFile != null) {
+            return null;
+        }
+        if (draft.remoteSyslog != null) {
+            return new NodeConfig.Syslog(draft.remoteSyslog, true);
+        }
+        return draft.syslog
+                ? new NodeConfig.Syslog(new SyslogSocket.Address(SyslogSocket.Network.UNIX, "/dev/log", 0), false)
+                : null;
     }
 
     private static Duration positive(Duration given, Duration otherwise) {
@@ -156,11 +185,15 @@ final class NodeConfigReader {
                 draft.callout);
     }
 
-    /** If the file names no system account, the operator JWT may. */
+    /** If the file names no system account, the operator JWT may. JetStream needs one despite {@code no_system_account}. */
     private String systemAccount() {
-        return draft.systemAccountGiven || draft.operators.isEmpty()
-                ? draft.systemAccount
-                : TrustedOperators.systemAccount(draft.operators.get(0));
+        if (draft.systemAccountGiven) {
+            return draft.systemAccount;
+        }
+        if (!draft.operators.isEmpty()) {
+            return TrustedOperators.systemAccount(draft.operators.get(0));
+        }
+        return draft.noSystemAccount && !draft.jetStream.enabled ? "" : draft.systemAccount;
     }
 
     static User user(UserDraft user, NodeConfig.@Nullable Permissions ofDefaultAccount) {
@@ -191,7 +224,8 @@ final class NodeConfigReader {
                 draft.jetStream.uniqueTag,
                 draft.jetStream.maxBufferedMessages,
                 draft.jetStream.maxBufferedBytes,
-                draft.jetStream.maxRequests);
+                draft.jetStream.maxRequests,
+                draft.jetStream.defaultMaxConsumers);
     }
 
     private NodeConfig.@Nullable Cluster cluster() {

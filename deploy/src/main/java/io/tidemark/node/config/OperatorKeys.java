@@ -10,17 +10,15 @@ import io.tidemark.gateway.access.resolver.DirectoryJwtResolver;
 import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Resolver;
 import io.tidemark.node.config.syntax.ConfigException;
-import io.tidemark.node.config.syntax.ConfigValue.Entry;
 import io.tidemark.node.config.syntax.ConfigValue.MapValue;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -137,12 +135,13 @@ final class OperatorKeys {
         return cell.word();
     }
 
-    static Map<String, String> preloaded(Cell cell) {
-        Map<String, String> tokens = new LinkedHashMap<>();
-        for (Entry entry : cell.map().entries().values()) {
-            Cell token = new Cell(entry.place(), entry.key(), entry.value(), cell.problems());
-            tokens.put(entry.key(), token.word());
+    static Set<String> trustedKeys(Cell cell) {
+        List<String> keys =
+                cell.isOff() ? List.of() : cell.list().stream().map(Cell::text).toList();
+        if (!keys.stream().allMatch(key -> Nkeys.isPublic(Nkeys.Kind.OPERATOR, key))) {
+            // The value isn't shown, because it may be a seed.
+            throw cell.problems().at(cell.place(), cell.key() + " takes only public operator nkeys");
         }
-        return tokens;
+        return Set.copyOf(keys);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The top-level keys: listeners, logging, files, connection limits and the nested blocks. */
 final class ServerKeys {
@@ -104,6 +105,26 @@ final class ServerKeys {
                                 "standard error",
                                 "File to log to.",
                                 (draft, value) -> draft.logFile = Path.of(value.text())),
+                        used(
+                                "logfile_size_limit/log_size_limit",
+                                "unlimited",
+                                "Size at which the log file is [rotated](#logging).",
+                                (draft, value) -> draft.logSizeLimit = value.sizeOrWarning()),
+                        used(
+                                "logfile_max_num/log_max_num",
+                                "unlimited",
+                                "Number of log files that rotation keeps, including the current one.",
+                                (draft, value) -> draft.logMaxFiles = value.sizeOrWarning()),
+                        used(
+                                "syslog",
+                                "false",
+                                "Log to this machine's syslog daemon, at `/dev/log`.",
+                                (draft, value) -> draft.syslog = value.flag()),
+                        used(
+                                "remote_syslog",
+                                "",
+                                "Log to the syslog daemon at `udp://HOST:PORT`, `tcp://HOST:PORT` or `unix:///PATH`.",
+                                (draft, value) -> draft.remoteSyslog = Addresses.syslog(value)),
                         used(
                                 "pid_file/pidfile",
                                 "",
@@ -217,6 +238,21 @@ final class ServerKeys {
                             draft.systemAccountGiven = true;
                         }),
                         used(
+                                "no_system_account/no_system/no_sys_acc",
+                                "false",
+                                "Run without a system account, unless one is named or JetStream is enabled.",
+                                (draft, value) -> draft.noSystemAccount = value.flag()),
+                        used(
+                                "no_header_support",
+                                "false",
+                                "Offer clients no message headers.",
+                                (draft, value) -> draft.noHeaders = value.flag()),
+                        used(
+                                "proxy_protocol",
+                                "false",
+                                "Take a client's address from its [PROXY header](security.md#proxy-protocol).",
+                                (draft, value) -> draft.proxyProtocol = value.flag()),
+                        used(
                                 "tls",
                                 "off",
                                 "TLS for client connections: see the `tls` block.",
@@ -242,6 +278,11 @@ final class ServerKeys {
                                 (draft, value) ->
                                         value.list().forEach(cell -> draft.operators.add(OperatorKeys.token(cell)))),
                         used(
+                                "trusted_keys/trusted",
+                                "",
+                                "Public operator keys that may sign accounts. Enables operator mode without `operator`.",
+                                (draft, value) -> draft.trustedKeys = OperatorKeys.trustedKeys(value)),
+                        used(
                                 "resolver/account_resolver/accounts_resolver",
                                 "MEMORY",
                                 "Source of account JWTs: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
@@ -250,7 +291,7 @@ final class ServerKeys {
                                 "resolver_preload",
                                 "",
                                 "Account JWTs to preload, keyed by the account's public key.",
-                                (draft, value) -> draft.preloaded = OperatorKeys.preloaded(value)),
+                                (draft, value) -> draft.preloaded = value.words()),
                         used(
                                 "resolver_pinned_accounts",
                                 "all",
@@ -278,6 +319,11 @@ final class ServerKeys {
                                 "Same as `jetstream.store_dir`; set only one of the two.",
                                 (draft, value) -> draft.topStoreDirectory = Path.of(value.text())),
                         used(
+                                "default_js_domain",
+                                "",
+                                "The [domain](#default-jetstream-domain) that serves an account: `{ ACCOUNT: DOMAIN }`.",
+                                (draft, value) -> draft.defaultDomains = value.isOff() ? Map.of() : value.words()),
+                        used(
                                 "cluster",
                                 "off",
                                 "Clustering: see the `cluster` block.",
@@ -303,26 +349,17 @@ final class ServerKeys {
                         ignored("prof_port", ""),
                         ignored("prof_block_rate", ""),
                         ignored("max_closed_clients", ""),
-                        ignored("logfile_size_limit/log_size_limit", ""),
-                        ignored("logfile_max_num/log_max_num", ""),
                         ignored("max_traced_msg_len", ""),
                         ignored("trace_verbose", ""),
                         ignored("trace_headers", ""),
                         ignored("feature_flags", ""),
                         ignored("write_timeout", ""),
-                        refused("syslog"),
-                        refused("remote_syslog"),
-                        refused("no_system_account/no_system/no_sys_acc"),
-                        refused("default_js_domain"),
                         refused("resolver_tls"),
-                        refused("trusted_keys/trusted"),
                         refused("gateway"),
                         refused("mqtt"),
                         refused("ocsp"),
                         refused("ocsp_cache"),
-                        refused("proxies"),
-                        refused("proxy_protocol"),
-                        refused("no_header_support")));
+                        refused("proxies")));
     }
 
     private static Duration goDuration(Cell cell) {

@@ -5,6 +5,7 @@ import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.node.config.ConfigDraft.ClusterDraft;
 import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.stream.model.subject.Subject;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,7 @@ final class StartChecks {
                     "jetstream.templates is for the default account, which has no JetStream beside other accounts");
         }
         checkCallout(draft);
+        config.defaultDomains().forEach((account, domain) -> checkDefaultDomain(config, account, domain));
         checkLeafNodes(config);
         if (config.operators() == null && !draft.sentinel.isEmpty()) {
             throw new ConfigException("default sentinel requires operators and accounts");
@@ -87,6 +89,9 @@ final class StartChecks {
 
     /** In operator mode only JWTs determine which users may connect, so users and accounts in the file are rejected. */
     private static void checkOperatorsDecide(ConfigDraft draft) {
+        if (!draft.operators.isEmpty() && !draft.trustedKeys.isEmpty()) {
+            throw new ConfigException("set only one of operator and trusted_keys");
+        }
         if (!draft.accounts.isEmpty()) {
             throw new ConfigException("operators do not allow Accounts to be configured directly");
         }
@@ -98,6 +103,27 @@ final class StartChecks {
         }
         if (!draft.leafNodes.users.isEmpty()) {
             throw new ConfigException("operator mode does not allow specifying users in leafnode config");
+        }
+    }
+
+    private static void checkDefaultDomain(NodeConfig config, String account, String domain) {
+        checkAccount(config, account, "default_js_domain");
+        String entry = "default_js_domain: \"" + account + "\" ";
+        if (config.operators() != null && !Nkeys.isAccount(account)) {
+            throw new ConfigException(entry + "is not a public account nkey");
+        }
+        if (account.equals(config.authorization().systemAccount())) {
+            throw new ConfigException(entry + "is the system account");
+        }
+        if (domain.isEmpty()) {
+            return;
+        }
+        if (!Subject.isValid(domain) || !Subject.isLiteral(domain)) {
+            throw new ConfigException(entry + "has the invalid domain \"" + domain + "\"");
+        }
+        if (config.authorization().accounts().stream()
+                .anyMatch(known -> known.name().equals(account) && known.jetStream())) {
+            throw new ConfigException(entry + "has JetStream enabled on this node");
         }
     }
 

@@ -8,7 +8,6 @@ import io.tidemark.gateway.listener.WebSocketSettings.Cookies;
 import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
-import io.tidemark.node.config.syntax.ConfigValue.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -139,13 +138,7 @@ final class WebSocketKeys {
                                 "headers",
                                 "",
                                 "Extra HTTP headers for the response to the WebSocket handshake.",
-                                (draft, value) -> {
-                                    for (Entry entry : value.map().entries().values()) {
-                                        Cell cell =
-                                                new Cell(entry.place(), entry.key(), entry.value(), value.problems());
-                                        draft.headers.put(entry.key(), cell.word());
-                                    }
-                                }),
+                                (draft, value) -> draft.headers.putAll(value.words())),
                         used(
                                 "handshake_timeout",
                                 "2s",

@@ -34,8 +34,17 @@ final class LogLayout extends AbstractStringLayout {
                     event.getInstant().getEpochSecond(), event.getInstant().getNanoOfSecond());
             TIME.formatTo(instant.atZone(zone), line);
         }
-        line.append('[').append(level(event)).append("] ");
-        text(line, event.getMessage().getFormattedMessage());
+        return line.append('[')
+                .append(level(event))
+                .append("] ")
+                .append(text(event))
+                .toString();
+    }
+
+    /** The message and its stack trace, with a line end. */
+    static String text(LogEvent event) {
+        StringBuilder line = new StringBuilder();
+        indent(line, event.getMessage().getFormattedMessage());
         line.append(System.lineSeparator());
         Throwable thrown = event.getThrown();
         if (thrown != null) {
@@ -50,7 +59,7 @@ final class LogLayout extends AbstractStringLayout {
      * A message may contain text from a client. Continuation lines are indented, so that they can't pass for log
      * entries.
      */
-    private static void text(StringBuilder line, String message) {
+    private static void indent(StringBuilder line, String message) {
         for (int i = 0; i < message.length(); i++) {
             char next = message.charAt(i);
             if (next == '\n') {

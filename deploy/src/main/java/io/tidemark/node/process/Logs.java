@@ -3,42 +3,32 @@ package io.tidemark.node.process;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.storage.runtime.MemoryErrors;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.Filter;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.appender.FileAppender;
 import org.apache.logging.log4j.core.appender.OutputStreamAppender;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.Configurator;
-import org.apache.logging.log4j.core.config.DefaultConfiguration;
 import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
 import org.apache.logging.log4j.core.filter.LevelMatchFilter;
-import org.jspecify.annotations.Nullable;
 
-/** Configures logging: lines in nats-server's format, written to standard error or a file. */
+/** Configures logging: lines in nats-server's format, written to standard error, a file or syslog. */
 public final class Logs {
     private Logs() {}
 
     /**
-     * Configures or reconfigures logging; an open log file is closed first. Throws {@link ConfigException} if the file
-     * can't be written.
+     * Configures or reconfigures logging; a log file is opened anew. Throws {@link ConfigException}, and changes nothing,
+     * if the file can't be written or syslog can't be reached.
      */
     public static synchronized void configure(NodeConfig.Logging logging) {
-        check(logging.file());
-        Wiring wiring = new Wiring(logging);
+        Wiring wiring = new Wiring(logging, appender(logging));
         LoggerContext context = Configurator.initialize(wiring);
         if (context.getConfiguration() != wiring) {
-            // Log4j shares a file between configurations that name it, and reopens it only after all of them have
-            // released it.
-            context.reconfigure(new DefaultConfiguration());
+
             context.reconfigure(wiring);
         }
     }
@@ -49,17 +39,14 @@ public final class Logs {
         Configurator.setRootLevel(Level.ERROR);
     }
 
-    private static void check(@Nullable Path file) {
-        if (file == null) {
-            return;
+    private static Appender appender(NodeConfig.Logging logging) {
+        LogLayout layout = new LogLayout(logging);
+        if (logging.file() != null) {
+            return new LogFileAppender(logging.file(), logging.rotation(), layout);
         }
-        try {
-            SharedFiles.create(file);
-            Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
-                    .close();
-        } catch (IOException failed) {
-            throw ConfigException.opening("error opening file: ", file, failed);
-        }
+        return logging.syslog() != null
+                ? new SyslogAppender(logging.syslog())
+                : OutputStreamAppender.createAppender(layout, null, System.err, "out", true, true);
     }
 
     /**
@@ -79,16 +66,18 @@ public final class Logs {
      */
     private static final class Wiring extends AbstractConfiguration {
         private final NodeConfig.Logging logging;
+        private final Appender appender;
 
-        private Wiring(NodeConfig.Logging logging) {
+        private Wiring(NodeConfig.Logging logging, Appender appender) {
             super(null, ConfigurationSource.NULL_SOURCE);
             this.logging = logging;
+            this.appender = appender;
             isShutdownHookEnabled = false;
         }
 
         @Override
         protected void doConfigure() {
-            Appender appender = appender();
+
             appender.start();
             addAppender(appender);
             if (logging.trace() && !logging.debug()) {
@@ -106,19 +95,6 @@ public final class Logs {
                 logger.addAppender(appender, Level.ERROR, new MemoryErrorsReported());
                 addLogger(library, logger);
             }
-        }
-
-        private Appender appender() {
-            LogLayout layout = new LogLayout(logging);
-            @Nullable Path file = logging.file();
-            return file == null
-                    ? OutputStreamAppender.createAppender(layout, null, System.err, "out", true, true)
-                    : FileAppender.newBuilder()
-                            .setName("out")
-                            .setConfiguration(this)
-                            .setLayout(layout)
-                            .withFileName(file.toString())
-                            .build();
         }
     }
 }

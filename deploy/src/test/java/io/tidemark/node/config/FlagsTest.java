@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effect of each command-line flag. */
 class FlagsTest {
@@ -36,6 +35,13 @@ class FlagsTest {
         effects.put("--client_advertise h:1 -> h:1", NodeConfig::clientAdvertise);
         effects.put("--ports_file_dir d -> d", config -> config.files().portsDirectory());
         effects.put("-l log -> log", config -> config.logging().file());
+        effects.put(
+                "--log_size_limit 5000000000 -> 5000000000",
+                config -> config.logging().rotation().sizeLimitBytes());
+        effects.put("-s -> unix:///dev/log", FlagsTest::syslog);
+        effects.put("-s -r udp://h:514 -> udp://h:514", FlagsTest::syslog);
+        effects.put(
+                "-s -r udp://h:514 -l log -> true", config -> config.logging().syslog() == null);
         effects.put("-T=false -> false", config -> config.logging().time());
         effects.put("--logtime_utc -> true", config -> config.logging().utc());
         effects.put("-D -> true", config -> config.logging().debug());
@@ -66,7 +72,7 @@ class FlagsTest {
         effects.put(
                 "--cluster nats://h:1 --no_advertise -> false",
                 config -> cluster(config).advertiseClients());
-        for (String name : Set.of("log_size_limit", "max_traced_msg_len", "connect_retries")) {
+        for (String name : Set.of("max_traced_msg_len", "connect_retries")) {
             effects.put("--" + name + " 1 -> [Flag --" + name + " has no effect]", NodeConfig::warnings);
         }
         return effects;
@@ -74,6 +80,10 @@ class FlagsTest {
 
     private static NodeConfig.Cluster cluster(NodeConfig config) {
         return Objects.requireNonNull(config.cluster());
+    }
+
+    private static Object syslog(NodeConfig config) {
+        return Objects.requireNonNull(config.logging().syslog()).address();
     }
 
     private static String loud(NodeConfig config) {
@@ -97,12 +107,11 @@ class FlagsTest {
                 .hasToString(parts[1]);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"-s", "-r x", "--profile 1"})
-    void anUnsupportedFlagIsRefusedByName(String line) {
-        assertThatThrownBy(() -> read(line))
+    @Test
+    void anUnsupportedFlagIsRefusedByName() {
+        assertThatThrownBy(() -> read("--profile 1"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("flag -" + line.replaceFirst("^-+", "").split(" ")[0] + " is not supported yet");
+                .hasMessage("flag -profile is not supported yet");
     }
 
     @Test
@@ -111,7 +120,7 @@ class FlagsTest {
                 .flatMap(row -> CommandLine.parse(row.split(" -> ")[0].split(" ")).values().keySet().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
         tested.addAll(COMMANDS);
-        tested.addAll(Set.of("s", "r", "profile"));
+        tested.add("profile");
 
         assertThat(tested).containsExactlyInAnyOrderElementsOf(CommandLine.names());
     }

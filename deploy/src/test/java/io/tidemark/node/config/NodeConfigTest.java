@@ -197,7 +197,7 @@ class NodeConfigTest {
         max_payload: 1.5MB           | Parse error on line 1
         jetstream: 5                 | Expected map, bool or string to define JetStream, got int64
         max_payload: 4GB             | t.conf:1:0: max_payload value is too big
-        proxy_protocol: true         | field "proxy_protocol" is not supported yet
+        ocsp: true | field "ocsp" is not supported yet
         websocket { port: 1 }        | websocket requires TLS configuration
         authorization { users: [{user: a, password: b, permissions: {publish: "a..b"}}] } | subject "a..b" is not a valid subject
         authorization { users: [{nkey: UABC}] } | Not a valid public nkey for a user
@@ -251,9 +251,7 @@ class NodeConfigTest {
 
     @Test
     void anUnsupportedKeyMayBeSetToFalse() throws IOException {
-        assertThat(read("syslog: false\nno_system_account: false\nproxy_protocol: off\n")
-                        .warnings())
-                .isEmpty();
+        assertThat(read("ocsp: false\nmqtt: off\n").warnings()).isEmpty();
     }
 
     @Test

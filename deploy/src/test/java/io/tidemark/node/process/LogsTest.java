@@ -1,15 +1,26 @@
 package io.tidemark.node.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.node.config.CommandLine;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.config.syntax.ConfigException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +108,81 @@ class LogsTest {
                 .containsOnlyOnce("of a library")
                 .contains("of ours")
                 .doesNotContain("unheard");
+    }
+
+    private void configure(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("t.conf"), text);
+        Logs.configure(NodeConfig.read(CommandLine.parse("-c", file.toString()), Map.of(), NodeConfig.Defaults.ORIGINAL)
+                .logging());
+    }
+
+    @Test
+    void rotationKeepsTheNewestLinesAndForeignFiles() throws IOException {
+        Path file = directory.resolve("node.log");
+        Path foreign = Files.createFile(directory.resolve("node.log.1"));
+        configure("logfile_size_limit: 2KB, logfile_max_num: 3, log_file: '" + file + "'");
+
+        for (int i = 0; i < 11; i++) {
+            LogManager.getLogger("test").info("line {} {}", i, "x".repeat(1024));
+        }
+
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files.filter(each -> each.toString().contains("node.log.2"))
+                            .sorted()
+                            .toList())
+                    .satisfiesExactly(
+                            older -> assertThat(older).content().contains("line 6", "line 7"),
+                            newer -> assertThat(newer).content().contains("line 8", "line 9"));
+        }
+        assertThat(file).content().matches("(?s)" + PREFIX + "\\[INF] Rotated log, .*line 10 x+\n");
+        assertThat(foreign).exists();
+    }
+
+    @Test
+    void aLinkIsNotRotated() throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("node.log"));
+        configure("logfile_size_limit: 1, log_file: '" + link + "'");
+
+        LogManager.getLogger("test").info("long enough");
+
+        assertThat(link).isSymbolicLink();
+    }
+
+    @Test
+    void syslogRecordsHaveTheFormatOfNatsServer() throws IOException {
+        try (DatagramSocket daemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            daemon.setSoTimeout(30_000);
+            configure("remote_syslog: 'udp://127.0.0.1:" + daemon.getLocalPort() + "'");
+
+            LogManager.getLogger("test").warn("careful");
+
+            String record = "";
+            while (!record.contains("careful")) {
+                DatagramPacket packet = new DatagramPacket(new byte[1000], 1000);
+                daemon.receive(packet);
+                record = new String(packet.getData(), 0, packet.getLength(), UTF_8);
+            }
+            assertThat(record).matches("<4>[-\\d]{10}T[:\\d]{8}(Z|[-+:\\d]{6}) \\S+ nats-server\\[\\d+]: careful\n");
+        }
+    }
+
+    @Test
+    void aStalledSyslogBlocksNobodyAndIsDialledAgain() throws IOException {
+        try (ServerSocket daemon = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            daemon.setSoTimeout(30_000);
+            configure("remote_syslog: 'tcp://127.0.0.1:" + daemon.getLocalPort() + "'");
+
+            for (int i = 0; i < 15_000; i++) {
+                LogManager.getLogger("test").info("x".repeat(2000));
+            }
+            daemon.accept().close();
+
+            try (Socket again = daemon.accept()) {
+                again.setSoTimeout(30_000);
+                BufferedReader records = new BufferedReader(new InputStreamReader(again.getInputStream(), UTF_8));
+                assertThat(records.readLine()).contains("nats-server[");
+            }
+        }
     }
 
     /** Runs in a separate process, in which no logger has been created yet. */

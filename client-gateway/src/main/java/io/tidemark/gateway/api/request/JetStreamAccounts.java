@@ -2,6 +2,7 @@ package io.tidemark.gateway.api.request;
 
 import io.tidemark.gateway.json.api.AccountInfoJson.AccountCaps;
 import io.tidemark.stream.model.config.ServerLimits;
+import io.tidemark.stream.model.config.StreamConfig;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public interface JetStreamAccounts {
     }
 
     boolean isSystem(String account);
+
+    /** The limit on a stream's consumers that applies beside the stream's own; none unless positive. */
+    default int maxConsumers(AccountLimits limits, StreamConfig stream) {
+        return limits.maxConsumers();
+    }
 
     /**
      * An account's limits: either one set for all its streams, or one set per replica count (a tier).

@@ -36,7 +36,7 @@ public final class InfoJson {
         json.writeStringField("go", info.identity().runtime());
         json.writeStringField("host", info.listening().host());
         json.writeNumberField("port", info.listening().port());
-        json.writeBooleanField("headers", true);
+        json.writeBooleanField("headers", info.security().transport().headers());
         flag(json, "auth_required", info.security().authRequired());
         flag(json, "tls_required", info.security().transport().tlsRequired());
         flag(json, "tls_verify", info.security().transport().tlsVerify());
