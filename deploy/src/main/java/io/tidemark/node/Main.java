@@ -98,6 +98,7 @@ public final class Main {
         }
         NodeConfig config = read(commandLine);
         if (commandLine.has("t")) {
+            DryRun.check(config);
             err.println(PROGRAM + ": configuration file " + commandLine.text("c") + " is valid ("
                     + config.files().digest() + ")");
             return 0;

@@ -61,8 +61,6 @@ final class Node implements AutoCloseable {
     /** If startup takes longer than this, {@code /varz} responds without waiting for it to finish. */
     static final Duration USUAL_START = Duration.ofSeconds(5);
 
-    private static final int MAX_PORT = 65_535;
-
     private static final String[] BANNER = {
         " _____ _    _                      _   ",
         "|_   _(_)__| |___ _ __  __ _ _ _| |__",
@@ -118,7 +116,7 @@ final class Node implements AutoCloseable {
     void start() {
         long began = System.nanoTime();
         greet();
-        checkPorts();
+        DryRun.checkPorts(config);
         AccountTraffic use = new AccountTraffic(gateway.sessions());
         MonitoringEndpoints endpoints = new MonitoringEndpoints(
                 this::config, () -> loadedAt, facts, gateway, access, use, this::backend, () -> monitoring);
@@ -253,11 +251,8 @@ final class Node implements AutoCloseable {
         List<ListenerSpec> listeners;
         Tls monitorTls;
         try {
-            NodeConfig.Cluster cluster = next.cluster();
-            if (cluster != null && cluster.tls() != null) {
-                // Links pick up renewed certificate files on their own; a reload only validates the files.
-                Tls.betweenNodes(cluster.tls(), cluster.routeHosts());
-            }
+            // Links pick up renewed certificate files on their own; a reload only validates the files.
+            DryRun.checkClusterTls(next);
             listeners = GatewaySettings.listenerSpecs(next);
             monitorTls = next.encryption().monitor()
                     ? GatewaySettings.tls(next.encryption().tls())
@@ -321,30 +316,6 @@ final class Node implements AutoCloseable {
         closed.run();
         endpoints.ifPresent(Monitoring::close);
         Optional.ofNullable(portsFile).ifPresent(PortsFile::close);
-    }
-
-    private void checkPorts() {
-        NodeConfig.Cluster cluster = config.cluster();
-        NodeConfig.WebSocket webSocket = config.webSocket();
-        NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        checkPort(config.client());
-        checkPort(config.monitor());
-        checkPort(webSocket == null ? null : webSocket.listen());
-        checkPort(leafNodes == null ? null : leafNodes.listen());
-        if (cluster != null) {
-            NodeConfig.Listen routes = cluster.listen();
-            checkPort(routes);
-            if (config.jetStream().enabled()) {
-                checkPort(new NodeConfig.Listen(routes.host(), StoreStack.raftPort(cluster)));
-            }
-        }
-    }
-
-    private static void checkPort(NodeConfig.@Nullable Listen listen) {
-        if (listen != null && listen.port() > MAX_PORT) {
-            throw new StartException("Error listening on port: " + listen + ", \"listen tcp: address " + listen.port()
-                    + ": invalid port\"");
-        }
     }
 
     private void greet() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,5 +84,49 @@ class MainTest {
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .isEqualTo("nats-server: configuration file " + file
                         + " is valid (sha256:8c85475bf866f685b218bc48028d7d05d09949c10fa920189f70d0a8534a2d65)\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        max_payload: 2MB, max_pending: 1MB | cannot be higher than max_pending
+        no_auth_user: nobody | users/nkeys are not defined
+        default_js_domain { A: hub } | cannot find local account "A"
+        default_js_domain { $SYS: hub } | is the system account
+        default_js_domain { $G: "*" } | has the invalid domain
+        default_js_domain { A: hub }, accounts { A { jetstream: on } } | has JetStream enabled
+        port: 70000 | invalid port
+        host: "[" | can't listen on [
+        port: 5000, http: "127.0.0.1:5000" | two listeners use port 5000
+        port: 6000, server_name: a, jetstream: on, cluster { name: c, port: 5000 } | two listeners use port 6000
+        client_advertise: "a:b" | has no valid port
+        tls { cert_file: "FILE", key_file: "FILE" } | bad.conf
+        cluster { tls { cert_file: "FILE.pem", key_file: "FILE" } } | bad.conf.pem
+        operator: "FILE" | error parsing operator JWT
+        jetstream { store_dir: "FILE/data" } | isn't a writable directory
+        log_file: "FILE.d/log" | log_file: can't write
+        pid_file: "FILE/pid" | pid_file: can't write
+        remote_syslog: "unix://FILE.socket" | syslog: can't write
+        """)
+    void aConfigurationThatCannotStartIsNotValid(String text, String message) throws IOException {
+        Path file = directory.resolve("bad.conf");
+        Files.writeString(file, text.replace("FILE", file.toString()));
+
+        assertThat(run("-t", "-c", file.toString())).isEqualTo(1);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains(message);
+    }
+
+    @Test
+    void aCheckWritesNothingAndPassesWhileThePortIsInUse() throws IOException {
+        try (ServerSocket running = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Path file = Files.writeString(
+                    directory.resolve("ok.conf"),
+                    "port: %d, log_file: '%2$s/log', jetstream { store_dir: '%2$s/a/b' }"
+                            .formatted(running.getLocalPort(), directory));
+
+            assertThat(run("-t", "-c", file.toString())).isZero();
+
+            assertThat(directory.toFile().list()).containsExactly("ok.conf");
+        }
     }
 }

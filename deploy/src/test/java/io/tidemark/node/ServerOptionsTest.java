@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.gateway.access.jwt.TrustedOperators;
+import io.tidemark.gateway.access.key.SigningKey;
 import io.tidemark.gateway.listener.HubTls;
 import io.tidemark.node.config.CommandLine;
 import java.io.BufferedReader;
@@ -228,6 +229,21 @@ class ServerOptionsTest {
         RawClient client = connect(hub, "{\"headers\":true,\"no_responders\":true}");
         client.subscribe("probe");
         assertThat(hasInterest(client, "far")).isFalse();
+    }
+
+    @Test
+    void aHubWithAnNkeyAdmitsOnlyItsHolder() throws IOException {
+        String seed = "SUAHP2LAGFBQVW3T7Y3KLTPEHO34JKPXUNY25SYDF4ZEVBJAIR7U36P2PI";
+        String key = SigningKey.ofSeed(seed).publicKey();
+        Node hub = start("leafnodes { listen: '127.0.0.1:-1', authorization { nkey: " + key + " } }");
+        connect(start("leafnodes { remotes: [{ " + remote(hub) + ", seed: " + seed + " }] }"), "{}")
+                .subscribe("far");
+
+        awaitInterest(hub, "far");
+        int port = Integer.parseInt(remote(hub).replaceAll(".*:|\"", ""));
+        for (String login : List.of("{}", "{\"user\":\"" + key + "\"}", "{\"nkey\":\"" + key + "\"}")) {
+            assertThatThrownBy(() -> new RawClient(port, login).close()).isInstanceOf(IOException.class);
+        }
     }
 
     @Test

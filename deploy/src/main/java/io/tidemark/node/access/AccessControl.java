@@ -53,6 +53,11 @@ public final class AccessControl {
                 : new AccountResolver(operators, config.authorization().systemAccount(), this::ask);
     }
 
+    /** Throws {@link ConfigException} if an operator JWT can't be used. Writes nothing. */
+    public static void check(Operators operators, String systemAccount) {
+        AccountResolver.trusted(operators, systemAccount);
+    }
+
     private CompletableFuture<Bytes> ask(
             String account, String subject, Bytes headers, Bytes payload, Duration timeout) {
         return requests.ask(account, subject, headers, payload, timeout);

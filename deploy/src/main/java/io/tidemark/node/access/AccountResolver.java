@@ -57,8 +57,9 @@ final class AccountResolver {
         preloaded = operators.preloaded();
         JwtResolver configured = account -> JwtResolver.of(preloaded).find(account);
         try {
-            boolean hasDirectory = resolver.kind() == Resolver.Kind.DIRECTORY || resolver.kind() == Resolver.Kind.CACHE;
-            directory = hasDirectory ? new DirectoryJwtResolver(Path.of(resolver.place()), resolver.bounds()) : null;
+            directory = resolver.hasDirectory()
+                    ? new DirectoryJwtResolver(Path.of(resolver.place()), resolver.bounds())
+                    : null;
             if (directory != null) {
                 preloaded.keySet().forEach(directory::keep);
             }
@@ -67,9 +68,7 @@ final class AccountResolver {
                     resolver.kind() == Resolver.Kind.URL ? here.or(new UrlJwtResolver(resolver.place())) : here);
             LongSupplier now = () -> Instant.now().getEpochSecond();
             accounts = new JwtAccounts(
-                    operators.keys().isEmpty()
-                            ? TrustedOperators.of(operators.tokens(), systemAccount, now.getAsLong())
-                            : new TrustedOperators(operators.keys(), Set.of()),
+                    trusted(operators, systemAccount),
                     switch (resolver.kind()) {
                         case MEMORY, URL -> pushed;
                         case DIRECTORY -> here;
@@ -79,10 +78,21 @@ final class AccountResolver {
             if (resolver.kind() == Resolver.Kind.DIRECTORY && Nkeys.isAccount(systemAccount)) {
                 accounts.bootstrapWith(systemAccount);
             }
-        } catch (IllegalArgumentException unusable) {
-            throw new ConfigException("error parsing operator JWT: " + unusable.getMessage());
+
         } catch (UncheckedIOException failed) {
             throw new ConfigException("resolver directory: " + failed.getMessage());
+        }
+    }
+
+    /** Throws {@link ConfigException} if an operator JWT can't be used. */
+    static TrustedOperators trusted(Operators operators, String systemAccount) {
+        try {
+            return operators.keys().isEmpty()
+                    ? TrustedOperators.of(
+                            operators.tokens(), systemAccount, Instant.now().getEpochSecond())
+                    : new TrustedOperators(operators.keys(), Set.of());
+        } catch (IllegalArgumentException unusable) {
+            throw new ConfigException("error parsing operator JWT: " + unusable.getMessage());
         }
     }
 

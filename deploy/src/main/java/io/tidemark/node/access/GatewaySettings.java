@@ -168,10 +168,12 @@ public final class GatewaySettings {
     /** The users of {@code leafnodes.authorization}. */
     static AuthConfig leafNodes(NodeConfig.LeafNodes leafNodes, AuthConfig others) {
         Map<String, AuthConfig.Login> logins = new LinkedHashMap<>();
+        Map<String, AuthConfig.Login> nkeys = new LinkedHashMap<>();
         for (NodeConfig.User user : leafNodes.users()) {
-            logins.put(user.name(), new AuthConfig.Login(user.password(), User.of(user.name(), user.account())));
+            (user.isKey() ? nkeys : logins)
+                    .put(user.name(), new AuthConfig.Login(user.password(), User.of(user.name(), user.account())));
         }
-        return new AuthConfig(logins, Map.of(), "", "", others.systemAccount(), false, others.accounts());
+        return new AuthConfig(logins, nkeys, "", "", others.systemAccount(), false, others.accounts());
     }
 
     /** The authentication settings for a listener that has its own user, token or {@code no_auth_user}. */

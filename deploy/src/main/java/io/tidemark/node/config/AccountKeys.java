@@ -79,6 +79,9 @@ final class AccountKeys {
             return;
         }
         for (Entry entry : map.entries().values()) {
+            if (cell.problems().definesVariable(entry) && !isAlsoAccount(entry, cell.problems())) {
+                continue;
+            }
             if (entry.key().equals("$G")) {
                 cell.problems().add(entry.place(), "\"$G\" is a Reserved Account");
                 continue;
@@ -100,6 +103,15 @@ final class AccountKeys {
                 AuthorizationKeys.add(draft, user, entry.key(), inner);
             }
         }
+    }
+
+    /** In nats-server, a variable among the accounts is no account. It stays one if releases could read it as one. */
+    private static boolean isAlsoAccount(Entry variable, Problems problems) {
+        ConfigSection<AccountDraft> account = block();
+        return variable.value() instanceof MapValue map
+                && map.entries().keySet().stream()
+                        .allMatch(key ->
+                                !key.equalsIgnoreCase("users") && (account.knows(key) || problems.isVariable(key)));
     }
 
     private static final class ConnectionsDraft {
@@ -171,7 +183,7 @@ final class AccountKeys {
                                         "",
                                         "",
                                         (draft, value) -> draft.consumers = value.count()),
-                                used("templates", "", "", (draft, value) -> account.templates = value.list()),
+                                used("+templates", "", "", (draft, value) -> account.templates = value.list()),
                                 ignored("cluster_traffic", ""),
                                 used(
                                         "max_bytes_required/max_stream_bytes/max_bytes",

@@ -44,7 +44,7 @@ final class Addresses {
     static String route(Cell cell, String url) {
         String address =
                 url.replaceFirst("^[a-z-]+://", "").replaceFirst("^[^@/]*@", "").replaceFirst("/.*$", "");
-        return parse(cell, address.contains(":") ? address : address + ":6222", "127.0.0.1")
+        return parse(cell, address.contains(":") && !address.endsWith("]") ? address : address + ":6222", "127.0.0.1")
                 .toString();
     }
 

@@ -51,7 +51,7 @@ final class AuthorizationKeys {
                             }
                         }),
                         used(
-                                "default_permissions/default_permission/permissions",
+                                "default_permissions/+default_permission/permissions",
                                 "all",
                                 "Permissions for users that have none of their own.",
                                 (draft, value) -> draft.defaultPermissions = PermissionKeys.read(value)),
@@ -146,7 +146,7 @@ final class AuthorizationKeys {
         }
     }
 
-    private static String nkey(Cell cell) {
+    static String nkey(Cell cell) {
         if (!Nkeys.isUser(cell.word())) {
             throw cell.problems().at(cell.place(), "Not a valid public nkey for a user");
         }

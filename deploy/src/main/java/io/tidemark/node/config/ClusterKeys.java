@@ -41,8 +41,10 @@ final class ClusterKeys {
                                 (draft, value) -> draft.listen = new Listen(draft.listen.host(), value.count())),
                         used("routes", "none", "Route URLs of the other nodes.", (draft, value) -> {
                             for (Cell route : value.list()) {
-                                draft.routes.add(Addresses.route(route, route.word()));
-                                Addresses.routeCredentials(route, route.word()).ifPresent(draft.routeCredentials::add);
+                                draft.routes.add(
+                                        Addresses.route(route, route.word().strip()));
+                                Addresses.routeCredentials(route, route.word().strip())
+                                        .ifPresent(draft.routeCredentials::add);
                             }
                         }),
                         used(
@@ -114,7 +116,8 @@ final class ClusterKeys {
                         ignored("timeout", ""),
                         refused("token"),
                         refused("users"),
-                        refused("permissions/default_permissions"),
+                        refused("permissions/default_permissions/+default_permission"),
+                        refused("+proxy_required"),
                         refused("auth_callout/auth_hook")));
     }
 }

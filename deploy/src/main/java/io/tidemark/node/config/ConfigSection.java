@@ -9,6 +9,7 @@ import io.tidemark.node.config.syntax.ConfigValue.MapValue;
 import io.tidemark.node.config.syntax.ConfigValue.NumberValue;
 import io.tidemark.node.config.syntax.ConfigValue.Place;
 import io.tidemark.node.config.syntax.ConfigValue.TextValue;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,16 +20,21 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one block of the file: what each does with a draft of the configuration. The rows are the only list of keys;
  * docs/configuration.md is written from them.
  *
+ * <p>A release allows every name that it doesn't know as the name of a variable. So a name that is added to a released
+ * block is written with a leading {@code +}, and isn't a key in a file that uses it as a variable.
+ *
  * @param <D> what the rows change
  */
 final class ConfigSection<D> {
     private static final Pattern SIZE = Pattern.compile("(-?[0-9]{1,18})([kKmMgGtT]?)[bB]?");
-    private static final Pattern DURATION_PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?)(ns|us|µs|ms|s|m|h)");
+    private static final Pattern DURATION_PART =
+            Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
 
     /** How a key is treated. */
     enum Support {
@@ -44,7 +50,15 @@ final class ConfigSection<D> {
      * documentation.
      */
     record Row<D>(
-            Support support, List<String> names, String defaultText, String description, BiConsumer<D, Cell> set) {}
+            Support support, List<String> spellings, String defaultText, String description, BiConsumer<D, Cell> set) {
+        List<String> names() {
+            return spellings.stream().map(spelling -> spelling.replace("+", "")).toList();
+        }
+
+        boolean yieldsToVariable(String key) {
+            return spellings.contains("+" + key.toLowerCase(Locale.ROOT));
+        }
+    }
 
     /** A value being read, with its position in the file and the collector for errors. */
     record Cell(Place place, String key, ConfigValue value, Problems problems) {
@@ -79,6 +93,12 @@ final class ConfigSection<D> {
 
         String emptySecret() {
             return key + " is empty: leave it out, or give it a value";
+        }
+
+        /** Null for an empty string. */
+        @Nullable
+        Path optionalPath() {
+            return text().isEmpty() ? null : Path.of(text());
         }
 
         long number() {
@@ -145,7 +165,7 @@ final class ConfigSection<D> {
 
         private Duration parseDuration(String text) {
             boolean negative = text.startsWith("-");
-            String rest = negative ? text.substring(1) : text;
+            String rest = negative || text.startsWith("+") ? text.substring(1) : text;
             Matcher part = DURATION_PART.matcher(rest);
             double nanos = 0;
             int end = 0;
@@ -165,7 +185,7 @@ final class ConfigSection<D> {
         private static double nanosPer(String unit) {
             return switch (unit) {
                 case "ns" -> 1;
-                case "us", "µs" -> 1e3;
+                case "us", "µs", "μs" -> 1e3;
                 case "ms" -> 1e6;
                 case "s" -> 1e9;
                 case "m" -> 60e9;
@@ -232,6 +252,10 @@ final class ConfigSection<D> {
         return name;
     }
 
+    boolean knows(String key) {
+        return byName.containsKey(key.toLowerCase(Locale.ROOT));
+    }
+
     List<Row<D>> rows() {
         return rows;
     }
@@ -249,6 +273,11 @@ final class ConfigSection<D> {
                 if (!problems.isVariable(entry.key())) {
                     problems.add(entry.place(), "unknown field \"" + entry.key() + "\"");
                 }
+                continue;
+            }
+            if (row.yieldsToVariable(entry.key()) && problems.definesVariable(entry)) {
+                problems.warn(
+                        "Configuration key \"" + path(entry.key()) + "\" has no effect: it is used as a variable");
                 continue;
             }
             Cell cell = new Cell(entry.place(), entry.key(), entry.value(), problems);

@@ -108,7 +108,7 @@ final class FlagOverrides {
             }
             draft.cluster().routes.clear();
             draft.cluster().routeCredentials.clear();
-            for (String route : value.split(",", -1)) {
+            for (String route : value.strip().split("\\s*,\\s*", -1)) {
                 draft.cluster().routes.add(Addresses.route(cell("routes", route), route));
                 Addresses.routeCredentials(cell("routes", route), route)
                         .ifPresent(draft.cluster().routeCredentials::add);

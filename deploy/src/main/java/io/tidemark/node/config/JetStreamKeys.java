@@ -91,7 +91,7 @@ final class JetStreamKeys {
                                         + " are rejected with error 10008.",
                                 (draft, value) -> draft.maxRequests = value.count()),
                         used(
-                                "templates",
+                                "+templates",
                                 "none",
                                 "[Stream templates](streams.md#stream-templates) of the default account. Other accounts have this key in their own `jetstream` block.",
                                 (draft, value) -> draft.templates = value.list()),
@@ -131,7 +131,7 @@ final class JetStreamKeys {
                                 "Longest `duplicate_window` that a stream may set.",
                                 (draft, value) -> draft.duplicateWindow = value.duration()),
                         used(
-                                "default_max_consumers",
+                                "+default_max_consumers",
                                 "unlimited",
                                 "Maximum number of consumers of a stream if neither it nor its account has a limit.",
                                 (draft, value) -> draft.defaultMaxConsumers = value.count()),

@@ -34,6 +34,7 @@ final class LeafNodeKeys {
         final List<UserDraft> users = new ArrayList<>();
         String user = "";
         String password = "";
+        String nkey = "";
         String account = "";
         String minVersion = "";
         boolean isolatesInterest;
@@ -43,7 +44,7 @@ final class LeafNodeKeys {
                 return null;
             }
 
-            List<UserDraft> logins = user.isEmpty() ? users : List.of(single());
+            List<UserDraft> logins = user.isEmpty() && nkey.isEmpty() ? users : List.of(single());
             return new NodeConfig.LeafNodes(
                     listen.port() == 0 ? null : listen,
                     advertise,
@@ -59,7 +60,8 @@ final class LeafNodeKeys {
 
         private UserDraft single() {
             UserDraft single = new UserDraft();
-            single.name = user;
+            single.name = nkey.isEmpty() ? user : nkey;
+            single.nkey = nkey;
             single.password = password;
             single.account = account.isEmpty() ? "$G" : account;
             return single;
@@ -98,7 +100,7 @@ final class LeafNodeKeys {
                         used(
                                 "authorization",
                                 "as clients",
-                                "Credentials for incoming leaf nodes: `user` and `password`, or a list of"
+                                "Credentials for incoming leaf nodes: `user` and `password`, an `nkey`, or a list of"
                                         + " `users`, each with its `account`.",
                                 LeafNodeKeys::authorize),
                         used(
@@ -138,6 +140,9 @@ final class LeafNodeKeys {
         if (!draft.user.isEmpty() && !draft.users.isEmpty()) {
             throw cell.problems().at(cell.place(), "can not have a single user/pass and a users array");
         }
+        if (!draft.nkey.isEmpty() && (!draft.user.isEmpty() || !draft.users.isEmpty())) {
+            throw cell.problems().at(cell.place(), "set only one of nkey, user and users");
+        }
         Set<String> names = new HashSet<>();
         for (UserDraft user : draft.users) {
             if (!names.add(user.name)) {
@@ -160,7 +165,11 @@ final class LeafNodeKeys {
                             }
                         }),
                         ignored("timeout", ""),
-                        refused("nkey"),
+                        used(
+                                "nkey",
+                                "",
+                                "",
+                                (draft, value) -> draft.nkey = value.isOff() ? "" : AuthorizationKeys.nkey(value)),
                         refused("proxy_required")));
     }
 
@@ -171,7 +180,8 @@ final class LeafNodeKeys {
                         List.of(
                                 used("user/username", "", "", (draft, value) -> draft.name = value.word()),
                                 used("pass/password", "", "", (draft, value) -> draft.password = value.secret()),
-                                used("account", "", "", (draft, value) -> draft.account = value.word())))
+                                used("account", "", "", (draft, value) -> draft.account = value.word()),
+                                refused("+proxy_required")))
                 .read(cell, user);
         return user;
     }

@@ -295,6 +295,10 @@ public record NodeConfig(
     public record Resolver(Kind kind, String place, boolean allowDelete, DirectoryJwtResolver.Bounds bounds) {
         public static final Resolver MEMORY = new Resolver(Kind.MEMORY, "", false, DirectoryJwtResolver.Bounds.NONE);
 
+        public boolean hasDirectory() {
+            return kind == Kind.DIRECTORY || kind == Kind.CACHE;
+        }
+
         /** The resolver type. */
         public enum Kind {
             MEMORY,

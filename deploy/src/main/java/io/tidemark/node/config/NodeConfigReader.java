@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ final class NodeConfigReader {
         NodeConfigReader reader = new NodeConfigReader();
         String file = flags.text("c");
         String digest = "";
-        Problems problems = new Problems(Set.of());
+        Problems problems = new Problems(ConfigFile.Variables.NONE);
         if (file != null) {
             ConfigFile.Parsed parsed = ConfigFile.read(Path.of(file), environment);
             problems = new Problems(parsed.referenced());
@@ -44,15 +43,13 @@ final class NodeConfigReader {
             reader.storeByDefault();
         }
         new FlagOverrides(flags, problems).apply(reader.draft);
-        StartChecks.always(reader.draft);
+        StartChecks.ofDraft(reader.draft);
         NodeConfig config = reader.config(
                 new NodeConfig.Files(
                         file == null ? null : Path.of(file), digest, reader.draft.pidFile, reader.draft.portsDirectory),
                 TemplateKeys.of(reader.draft, problems),
                 problems.warnings());
-        if (!flags.has("t")) {
-            StartChecks.start(config, reader.draft);
-        }
+        StartChecks.ofConfig(config, reader.draft);
         return config;
     }
 

@@ -64,7 +64,7 @@ final class OperatorKeys {
         if (url.matches()) {
             return new Resolver(
                     Resolver.Kind.URL,
-                    url.group(1).replaceAll("^[\"']|[\"']$", ""),
+                    url.group(1).strip().replaceAll("^[\"']|[\"']$", ""),
                     false,
                     DirectoryJwtResolver.Bounds.NONE);
         } else if (text.toUpperCase(Locale.ROOT).matches("MEM(ORY)?")) {

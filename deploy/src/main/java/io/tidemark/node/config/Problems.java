@@ -1,10 +1,11 @@
 package io.tidemark.node.config;
 
 import io.tidemark.node.config.syntax.ConfigException;
+import io.tidemark.node.config.syntax.ConfigFile.Variables;
+import io.tidemark.node.config.syntax.ConfigValue.Entry;
 import io.tidemark.node.config.syntax.ConfigValue.Place;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** Collects the errors and warnings of one configuration file, in order. */
 final class Problems {
@@ -17,17 +18,22 @@ final class Problems {
         }
     }
 
-    private final Set<String> variables;
+    private final Variables variables;
     private final List<String> mistakes = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** {@code variables} are the keys that are referenced as variables; they aren't reported as unknown. */
-    Problems(Set<String> variables) {
-        this.variables = Set.copyOf(variables);
+    Problems(Variables variables) {
+        this.variables = variables;
     }
 
+    /** Whether a variable of this name is used anywhere. Such a key isn't reported as unknown. */
     boolean isVariable(String key) {
-        return variables.contains(key);
+        return variables.names().contains(key);
+    }
+
+    /** Whether a variable has taken its value from this very entry. */
+    boolean definesVariable(Entry entry) {
+        return variables.definitions().contains(entry.place());
     }
 
     void add(Place place, String message) {

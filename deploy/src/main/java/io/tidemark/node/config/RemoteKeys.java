@@ -120,7 +120,7 @@ final class RemoteKeys {
     }
 
     private static Hub hub(Cell cell) {
-        String url = cell.text();
+        String url = cell.text().strip();
         if (url.startsWith("ws://") || url.startsWith("wss://")) {
             throw cell.problems().at(cell.place(), "a hub's WebSocket address is not supported yet");
         }
@@ -156,7 +156,23 @@ final class RemoteKeys {
                                 used("cert_file", "", "", (parts, value) -> parts.certificate = Path.of(value.text())),
                                 used("key_file", "", "", (parts, value) -> parts.key = Path.of(value.text())),
                                 ignored("timeout", ""),
+                                ignored("+verify", ""),
+                                ignored("+verify_and_map", ""),
+                                ignored("+curve_preferences", ""),
+                                ignored("+connection_rate_limit", ""),
                                 refused("insecure"),
+                                refused("+certs/+certificates"),
+                                refused("+cipher_suites"),
+                                refused("+allow_insecure_cipher_suites"),
+                                refused("+min_version"),
+                                refused("+pinned_certs"),
+                                refused("+verify_cert_and_check_known_urls"),
+                                refused("+ocsp_peer"),
+                                refused("+cert_store"),
+                                refused("+cert_match_by"),
+                                refused("+cert_match"),
+                                refused("+cert_match_skip_invalid"),
+                                refused("+ca_certs_match"),
                                 refused("handshake_first/first/immediate")))
                 .read(cell, draft);
         return new HubFiles(draft.authorities, draft.certificate, draft.key);

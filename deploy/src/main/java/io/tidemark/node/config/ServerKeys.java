@@ -65,7 +65,7 @@ final class ServerKeys {
                                 "Path prefix of the monitoring endpoints.",
                                 (draft, value) -> draft.monitorBasePath = value.text()),
                         used(
-                                "http_authorization",
+                                "+http_authorization",
                                 "none",
                                 "Credentials required by the monitoring endpoints: `{ user: …, password: …"
                                         + " }` or `{ token: … }`.",
@@ -104,7 +104,7 @@ final class ServerKeys {
                                 "log_file/logfile",
                                 "standard error",
                                 "File to log to.",
-                                (draft, value) -> draft.logFile = Path.of(value.text())),
+                                (draft, value) -> draft.logFile = value.optionalPath()),
                         used(
                                 "logfile_size_limit/log_size_limit",
                                 "unlimited",
@@ -129,7 +129,7 @@ final class ServerKeys {
                                 "pid_file/pidfile",
                                 "",
                                 "File to write the process id to.",
-                                (draft, value) -> draft.pidFile = Path.of(value.text())),
+                                (draft, value) -> draft.pidFile = value.optionalPath()),
                         used(
                                 "ports_file_dir",
                                 "",
@@ -166,7 +166,7 @@ final class ServerKeys {
                                 "Maximum number of subscriptions per connection; 0 means unlimited.",
                                 (draft, value) -> draft.maxSubscriptions = Math.max(0, value.count())),
                         used(
-                                "max_sub_tokens/max_subscription_tokens",
+                                "max_sub_tokens/+max_subscription_tokens",
                                 "0",
                                 "Maximum number of tokens in a subscription's subject, from 1 to 255;"
                                         + " unlimited if not set.",
@@ -238,7 +238,7 @@ final class ServerKeys {
                             draft.systemAccountGiven = true;
                         }),
                         used(
-                                "no_system_account/no_system/no_sys_acc",
+                                "no_system_account/+no_system/+no_sys_acc",
                                 "false",
                                 "Run without a system account, unless one is named or JetStream is enabled.",
                                 (draft, value) -> draft.noSystemAccount = value.flag()),
@@ -271,7 +271,7 @@ final class ServerKeys {
                                     WebSocketKeys.block().read(value, draft.webSocket);
                                 }),
                         used(
-                                "operator/operators/root_operator/root_operators",
+                                "operator/operators/+root/+roots/+root_operator/+root_operators",
                                 "",
                                 "Trusted operators, each given as a JWT or as the path of a JWT file."
                                         + " Enables operator mode.",
@@ -283,7 +283,7 @@ final class ServerKeys {
                                 "Public operator keys that may sign accounts. Enables operator mode without `operator`.",
                                 (draft, value) -> draft.trustedKeys = OperatorKeys.trustedKeys(value)),
                         used(
-                                "resolver/account_resolver/accounts_resolver",
+                                "resolver/+account_resolver/+accounts_resolver",
                                 "MEMORY",
                                 "Source of account JWTs: `MEMORY`, `URL(…)`, or `{ type: full or cache, dir: … }`.",
                                 (draft, value) -> draft.resolver = OperatorKeys.resolver(value)),
@@ -338,13 +338,13 @@ final class ServerKeys {
                                 "",
                                 "This node's tags for stream placement (`nats stream add --tag`).",
                                 (draft, value) -> draft.jetStream.tags = value.list().stream()
-                                        .map(tag -> tag.text().strip().toLowerCase(Locale.ROOT))
+                                        .map(tag -> tag.word().strip().toLowerCase(Locale.ROOT))
                                         .distinct()
                                         .toList()),
                         ignored("server_metadata", ""),
                         ignored("connect_error_reports", ""),
                         ignored("reconnect_error_reports", ""),
-                        ignored("disable_sublist_cache/no_sublist_cache", ""),
+                        ignored("disable_sublist_cache/+no_sublist_cache", ""),
                         ignored("no_fast_producer_stall", ""),
                         ignored("prof_port", ""),
                         ignored("prof_block_rate", ""),

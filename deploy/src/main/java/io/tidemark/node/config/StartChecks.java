@@ -10,12 +10,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Validates combinations of settings. As in nats-server, the checks in {@link #start} are skipped by {@code -t}. */
+/** Validates combinations of settings.  */
 final class StartChecks {
     private StartChecks() {}
 
     /** Throws {@link ConfigException}. */
-    static void always(ConfigDraft draft) {
+    static void ofDraft(ConfigDraft draft) {
         if (!draft.user.isEmpty() && !draft.token.isEmpty()) {
             throw new ConfigException("Cannot have a user/pass and token");
         }
@@ -31,7 +31,7 @@ final class StartChecks {
     }
 
     /** Throws {@link ConfigException}. */
-    static void start(NodeConfig config, ConfigDraft draft) {
+    static void ofConfig(NodeConfig config, ConfigDraft draft) {
         NodeConfig.Limits limits = config.limits();
         if (limits.maxPayload() > limits.maxPending()) {
             throw new ConfigException("max_payload (" + limits.maxPayload() + ") cannot be higher than max_pending ("
@@ -101,7 +101,7 @@ final class StartChecks {
         if (draft.callout != null) {
             throw new ConfigException("operators do not allow authorization callouts to be configured directly");
         }
-        if (!draft.leafNodes.users.isEmpty()) {
+        if (!draft.leafNodes.users.isEmpty() || !draft.leafNodes.nkey.isEmpty()) {
             throw new ConfigException("operator mode does not allow specifying users in leafnode config");
         }
     }

@@ -92,7 +92,7 @@ final class TlsKeys {
                                 "PEM file with the CA certificates used to verify client certificates.",
                                 (draft, value) -> draft.authorities = Path.of(value.text())),
                         used(
-                                "certs/certificates",
+                                "certs/+certificates",
                                 "",
                                 "Additional certificates, each with `cert_file` and `key_file`, selected by"
                                         + " the server name that the client requests (SNI).",
@@ -187,7 +187,12 @@ final class TlsKeys {
         if (cell.value() instanceof BoolValue bool) {
             return bool.value() ? null : Duration.ZERO;
         }
-        return cell.text().equalsIgnoreCase("auto") ? AUTO_TIMEOUT : cell.duration();
+        return switch (cell.text().toLowerCase(Locale.ROOT)) {
+            case "true", "on" -> null;
+            case "false", "off" -> Duration.ZERO;
+            case "auto", "auto_fallback" -> AUTO_TIMEOUT;
+            default -> cell.duration();
+        };
     }
 
     private static String suite(Cell cell) {

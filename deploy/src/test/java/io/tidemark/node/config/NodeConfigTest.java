@@ -88,6 +88,14 @@ class NodeConfigTest {
     }
 
     @Test
+    void aNewKeyThatTakesItsValueFromAVariableOfItsNameIsAKey() throws IOException {
+        NodeConfig config = read(
+                "default_max_consumers: 5, jetstream { limits { default_max_consumers: $default_max_consumers } }");
+
+        assertThat(config.jetStream().defaultMaxConsumers()).isEqualTo(5);
+    }
+
+    @Test
     void theDefaultsMatchNatsServer() {
         NodeConfig config = NodeConfig.read(CommandLine.parse(), Map.of(), NodeConfig.Defaults.ORIGINAL);
 

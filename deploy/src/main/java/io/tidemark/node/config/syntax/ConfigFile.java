@@ -42,7 +42,7 @@ public final class ConfigFile {
     private final ConfigScanner in;
     private final Function<String, @Nullable String> environment;
     private final Deque<Map<String, Entry>> scopes;
-    private final Set<String> referenced;
+    private final Variables referenced;
     private final Set<String> resolving = new HashSet<>();
     /** The current nesting depth of blocks, arrays and included files. */
     private int depth;
@@ -53,7 +53,7 @@ public final class ConfigFile {
             String text,
             Function<String, @Nullable String> environment,
             Deque<Map<String, Entry>> scopes,
-            Set<String> referenced) {
+            Variables referenced) {
         this.file = file;
         this.directory = directory;
         in = new ConfigScanner(file, text);
@@ -65,10 +65,19 @@ public final class ConfigFile {
     /**
      * A parsed file.
      *
-     * @param referenced keys that were used as variables, and so needn't be known keys
      * @param digest {@code sha256:…} of the values, independent of layout and comments
      */
-    public record Parsed(MapValue root, Set<String> referenced, String digest) {}
+    public record Parsed(MapValue root, Variables referenced, String digest) {}
+
+    /**
+     * The variables that a file refers to.
+     *
+     * @param names includes those of the environment
+     * @param definitions the places of the keys whose values were used
+     */
+    public record Variables(Set<String> names, Set<Place> definitions) {
+        public static final Variables NONE = new Variables(Set.of(), Set.of());
+    }
 
     /** Thrown if a variable refers to itself, directly or indirectly. */
     private static final class VariableCycle extends RuntimeException {
@@ -87,7 +96,7 @@ public final class ConfigFile {
         } catch (IOException failed) {
             throw ConfigException.opening("", path, failed);
         }
-        Set<String> referenced = new HashSet<>();
+        Variables referenced = new Variables(new HashSet<>(), new HashSet<>());
         MapValue root;
         try {
             root = new ConfigFile(
@@ -110,24 +119,28 @@ public final class ConfigFile {
     private MapValue document() {
         Map<String, Entry> entries = new LinkedHashMap<>();
         scopes.push(entries);
-        in.skipBetween();
-        boolean braced = in.peek() == '{';
-        if (braced) {
-            in.skip();
-        }
-        pairs(entries, braced);
+        pairsOfFile(entries);
         scopes.pop();
         return new MapValue(entries);
     }
 
-    private void pairs(Map<String, Entry> entries, boolean braced) {
+    /** Braces around a file's pairs mean nothing, and needn't match. */
+    private void pairsOfFile(Map<String, Entry> entries) {
+        for (in.skipBetween(); !in.isAtEnd(); in.skipBetween()) {
+            if (in.peek() == '{' || in.peek() == '}') {
+                in.skip();
+            } else {
+                pair(entries);
+                endOfPair();
+            }
+        }
+    }
+
+    private void pairsOfBlock(Map<String, Entry> entries) {
         while (true) {
             in.skipBetween();
             if (in.isAtEnd()) {
-                if (braced && scopes.size() > 1) {
-                    throw in.parseError("Unexpected EOF processing map");
-                }
-                return;
+                throw in.parseError("Unexpected EOF processing map");
             }
             if (in.peek() == '}') {
                 in.skip();
@@ -189,7 +202,7 @@ public final class ConfigFile {
                 path.toString(), path.toAbsolutePath().getParent(), included, environment, scopes, referenced);
         file.depth = depth;
         file.enter();
-        file.pairs(entries, false);
+        file.pairsOfFile(entries);
     }
 
     private void enter() {
@@ -216,7 +229,7 @@ public final class ConfigFile {
         in.skip();
         Map<String, Entry> entries = new LinkedHashMap<>();
         scopes.push(entries);
-        pairs(entries, true);
+        pairsOfBlock(entries);
         scopes.pop();
         depth--;
         return new MapValue(entries);
@@ -286,10 +299,11 @@ public final class ConfigFile {
     }
 
     private ConfigValue variable(String name) {
-        referenced.add(name);
+        referenced.names().add(name);
         for (Map<String, Entry> scope : scopes) {
             Entry found = scope.get(name);
             if (found != null) {
+                referenced.definitions().add(found.place());
                 return found.value();
             }
         }

@@ -1,12 +1,17 @@
 package io.tidemark.node.config.syntax;
 
 import io.tidemark.node.config.syntax.ConfigValue.Place;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Scans configuration text for keys, bare and quoted strings, block strings and separators. Tracks its position for
  * error messages.
  */
 final class ConfigScanner {
+    /** A comment may follow a negative number or an IP address without a blank. */
+    private static final Pattern BEFORE_COMMENT = Pattern.compile("(-[0-9]+|[0-9]+(\\.[0-9]+){3}(:-?[0-9]+)?)(?=#|//)");
+
     private final String file;
     private final String text;
     private int at;
@@ -52,6 +57,11 @@ final class ConfigScanner {
 
     /** An unquoted value, up to white space or a value terminator. */
     String bareWord(boolean inArray) {
+        Matcher ended = BEFORE_COMMENT.matcher(text).region(at, text.length());
+        if (ended.lookingAt()) {
+            at = ended.end();
+            return ended.group();
+        }
         int start = at;
         while (at < text.length()) {
             char c = peek();
