@@ -83,6 +83,10 @@ class ServerOptionsTest {
         return "url: " + Files.readString(ports).replaceAll("(?s).*\"leaf\\w*\":\\[(\"[^\"]+\").*", "$1");
     }
 
+    private static int leafPort(Node hub) throws IOException {
+        return Integer.parseInt(remote(hub).replaceAll(".*:|\"", ""));
+    }
+
     private Socket dial(Node node, String first) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort());
         opened.push(socket);
@@ -215,6 +219,19 @@ class ServerOptionsTest {
     }
 
     @Test
+    void aDirectGetReachesTheQueueGroupInWhichNatsServerServesIt() throws IOException {
+        Node node = start(LEAF_LISTENER + "default_js_domain { $G: '' }");
+        try (RawClient other = new RawClient(leafPort(node), "{\"name\":\"other\"}")) {
+            other.send("LS+ $JS.API.>\r\nLS+ $JS.API.DIRECT.GET.S _sys_ 1\r\nPING\r\n");
+            other.awaitLine("PONG");
+
+            connect(node, "{}").send("PUB $JS.API.DIRECT.GET.S reply 0\r\n\r\n");
+
+            assertThat(other.awaitLine("LMSG")).endsWith("+ reply _sys_ 0");
+        }
+    }
+
+    @Test
     void anIsolatingNodeTellsItsHubNothingOfItsLeafNodes() throws IOException {
         Node hub = start(LEAF_LISTENER);
         Node middle = start("leafnodes { listen: '127.0.0.1:-1', isolate: true, remotes: [{ " + remote(hub) + " }] }");
@@ -240,7 +257,7 @@ class ServerOptionsTest {
                 .subscribe("far");
 
         awaitInterest(hub, "far");
-        int port = Integer.parseInt(remote(hub).replaceAll(".*:|\"", ""));
+        int port = leafPort(hub);
         for (String login : List.of("{}", "{\"user\":\"" + key + "\"}", "{\"nkey\":\"" + key + "\"}")) {
             assertThatThrownBy(() -> new RawClient(port, login).close()).isInstanceOf(IOException.class);
         }

@@ -96,7 +96,7 @@ final class Deliveries {
         // The queue groups to forward to, keyed by node name or leaf.
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
-            if (asked.isFor(queue) && !(match.hasPlainSubscribers() && queue.name.equals(ReplyForwarder.QUEUE))) {
+            if (asked.isFor(queue) && !(match.hasPlainSubscribers() && forwardsReplies(queue, asked.to))) {
                 Interest taker = deliverToOne(asked, match, queue, List.of());
                 delivered |= taker instanceof Subscription;
                 if (taker instanceof RemoteInterest remote) {
@@ -121,6 +121,11 @@ final class Deliveries {
             delivered |= sendOrOffer(leaf, asked, match, taken(queues, leaf), 0);
         }
         return (!queues.isEmpty() && sendOrOffer(queues, asked, match, 0)) || delivered;
+    }
+
+    /** A hub that is a nats-server serves direct gets in a queue group of the same name. */
+    private static boolean forwardsReplies(QueueGroup queue, String subject) {
+        return queue.name.equals(ReplyForwarder.QUEUE) && !subject.startsWith("$JS.");
     }
 
     /** A copy that doesn't count dropped messages, for callers that retry. */

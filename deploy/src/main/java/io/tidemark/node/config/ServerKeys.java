@@ -240,12 +240,12 @@ final class ServerKeys {
                         used(
                                 "no_system_account/+no_system/+no_sys_acc",
                                 "false",
-                                "Run without a system account, unless one is named or JetStream is enabled.",
+                                "Run without a system account, unless one is named or JetStream is enabled. `$SYS.REQ.USER.INFO` is still answered.",
                                 (draft, value) -> draft.noSystemAccount = value.flag()),
                         used(
                                 "no_header_support",
                                 "false",
-                                "Offer clients no message headers.",
+                                "Offer clients no message headers. Routes and leaf nodes keep them.",
                                 (draft, value) -> draft.noHeaders = value.flag()),
                         used(
                                 "proxy_protocol",

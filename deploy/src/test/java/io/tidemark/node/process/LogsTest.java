@@ -3,6 +3,7 @@ package io.tidemark.node.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.node.config.CommandLine;
 import io.tidemark.node.config.NodeConfig;
@@ -15,11 +16,15 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
@@ -177,7 +182,14 @@ class LogsTest {
             }
             daemon.accept().close();
 
-            try (Socket again = daemon.accept()) {
+            daemon.setSoTimeout(100);
+            Callable<Socket> redialled = () -> {
+                LogManager.getLogger("test").info("more");
+                return daemon.accept();
+            };
+            try (Socket again = await().atMost(Duration.ofSeconds(30))
+                    .ignoreException(SocketTimeoutException.class)
+                    .until(redialled, Objects::nonNull)) {
                 again.setSoTimeout(30_000);
                 BufferedReader records = new BufferedReader(new InputStreamReader(again.getInputStream(), UTF_8));
                 assertThat(records.readLine()).contains("nats-server[");
