@@ -1,5 +1,6 @@
 package io.tidemark.gateway.route;
 
+import io.tidemark.gateway.subject.LatencyTracker;
 import io.tidemark.gateway.subject.interest.MessageTrace;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.MessageRun;
@@ -91,7 +92,10 @@ final class MessageRunReader implements MessageRun {
         }
         headers = text();
         payload = Bytes.wrap(frame, at, limit - at);
-        return subject.isAscii() && reply.isAscii() && !MessageTrace.isAsked(headers);
+        return subject.isAscii()
+                && reply.isAscii()
+                && !MessageTrace.isAsked(headers)
+                && !LatencyTracker.isMarked(reply);
     }
 
     private boolean skips(byte[] expected, int from, int size, int limit) {

@@ -14,6 +14,7 @@ import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.subject.interest.MessageTrace;
 import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.gateway.subject.latency.ClientInfo;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.LeafHello;
 import io.tidemark.gateway.wire.LeafHello.Bound;
@@ -286,6 +287,11 @@ final class LeafConnection implements Leaf, Publisher {
     public MessageTrace.Connection connection() {
         LeafHello from = hello;
         return new MessageTrace.Connection(MessageTrace.Kind.LEAF, session.id(), from == null ? "" : from.server());
+    }
+
+    @Override
+    public ClientInfo clientInfo() {
+        return session.clientInfo(connection().name());
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.subject.interest.MessageTrace;
 import io.tidemark.gateway.subject.interest.Receiver;
 import io.tidemark.gateway.subject.interest.Subscription;
+import io.tidemark.gateway.subject.latency.ClientInfo;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.NatsDecoder;
 import io.tidemark.gateway.wire.ProtocolError;
@@ -371,11 +372,19 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         } else if (op instanceof ClientOp.Unsubscribe unsubscribe) {
             subscriptions.unsubscribe(unsubscribe);
         } else if (op instanceof ClientOp.Connect connect) {
+            estimateRoundTrip();
             login.connect(connect);
         } else if (op instanceof ClientOp.Pong) {
             stats.rttNanos = pings.pong();
         } else if (op instanceof ClientOp.Malformed malformed) {
             malformed(malformed.error());
+        }
+    }
+
+    /** The first estimate holds until the first PONG. It should not include the time that authentication takes. */
+    private void estimateRoundTrip() {
+        if (stats.rttNanos == 0) {
+            stats.rttNanos = Math.max(1, setup.nanoTime().getAsLong() - connectedAtNanos);
         }
     }
 
@@ -425,9 +434,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     /** Called when the client's CONNECT has been accepted. */
     void admitted() {
         pings.loggedIn();
-        if (stats.rttNanos == 0) {
-            stats.rttNanos = Math.max(1, setup.nanoTime().getAsLong() - connectedAtNanos); // until the first PONG
-        }
+        estimateRoundTrip();
 
         decoder.headersAllowed(client.options().delivery().headers());
         writer.ok();
@@ -505,6 +512,16 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     public MessageTrace.Connection connection() {
         return new MessageTrace.Connection(
                 MessageTrace.Kind.CLIENT, id, client.options().software().name());
+    }
+
+    @Override
+    public ClientInfo clientInfo() {
+        return clientInfo(setup.sessions().info().identity().serverName());
+    }
+
+    /** {@code server} is this node for a client, and the other side for a leaf node connection. */
+    ClientInfo clientInfo(String server) {
+        return description.clientInfo(server);
     }
 
     @Override

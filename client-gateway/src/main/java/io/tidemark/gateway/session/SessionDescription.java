@@ -2,6 +2,9 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.tidemark.gateway.access.jwt.Jwt;
+import io.tidemark.gateway.access.jwt.JwtAuthenticator;
+import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.listener.ProxyHeader;
 import io.tidemark.gateway.session.info.CloseReason;
@@ -11,8 +14,11 @@ import io.tidemark.gateway.session.info.SessionInfo;
 import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.loop.ProtocolTrace;
 import io.tidemark.gateway.session.loop.SessionOutput;
+import io.tidemark.gateway.subject.latency.ClientInfo;
 import io.tidemark.gateway.wire.ConnectOptions.ClientSoftware;
 import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
@@ -29,6 +35,10 @@ final class SessionDescription {
     private final SessionSubscriptions subscriptions;
     private final SessionSetup setup;
     private final long startedAtMillis;
+    private volatile ReadJwt readJwt = new ReadJwt("", Optional.empty(), false);
+
+    /** Kept because reading a JWT verifies its signature. */
+    private record ReadJwt(String text, Optional<Jwt> claims, boolean mayBeBearer) {}
 
     SessionDescription(
             long id,
@@ -72,6 +82,42 @@ final class SessionDescription {
                         ? new OpenSubscriptions(subscriptions.all())
                         : ClosedSubscriptions.of(subscriptions.all()),
                 transport());
+    }
+
+    ClientInfo clientInfo(String server) {
+        return new ClientInfo(client.account(), stats.rttNanos, json -> {
+            ClientSoftware software = client.options().software();
+            boolean isLeaf = admission.isLeafListener();
+            json.time("start", TimeUnit.MILLISECONDS.toNanos(startedAtMillis))
+                    .textIfAny("host", address())
+                    .number("id", id)
+                    .textIfAny("user", client.userName())
+                    .textIfAny("name", software.name())
+                    .textIfAny("lang", software.language())
+                    .textIfAny("ver", software.version())
+                    .textIfAny("server", server)
+                    .textIfAny("cluster", setup.sessions().info().cluster().name())
+                    .text("kind", isLeaf ? "Leafnode" : "Client")
+                    .textIfAny("client_type", isLeaf ? "" : transport().type());
+            writeClaims(json);
+        });
+    }
+
+    /** A bearer token is left out, because its reader could log in with it. */
+    private void writeClaims(Json json) {
+        String text = client.options().credentials().jwt();
+        ReadJwt read = readJwt;
+        if (!read.text.equals(text)) {
+            read = new ReadJwt(text, Jwt.read(text), JwtAuthenticator.mayBeBearer(text));
+            readJwt = read;
+        }
+        String shown = read.mayBeBearer ? "" : text;
+        read.claims
+                .filter(jwt -> jwt.subject().equals(client.userName()))
+                .ifPresent(jwt -> json.textIfAny("jwt", shown)
+                        .text("issuer_key", jwt.issuer())
+                        .textIfAny("name_tag", jwt.name())
+                        .textsIfAny("tags", jwt.nats().texts("tags")));
     }
 
     private SessionInfo.Transport transport() {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ImportReplies implements Receiver.Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(ImportReplies.class);
-    private static final String PREFIX = "_R_.";
+    static final String PREFIX = "_R_.";
     /**
      * Beyond this number, the account with the most pending requests loses its oldest, as if that request had timed
      * out.
@@ -79,7 +79,7 @@ final class ImportReplies implements Receiver.Forwarding {
     }
 
     /** Registers a request. Returns the subject that replaces its reply subject in the exporting account. */
-    synchronized String open(String account, String exporter, String reply, Answers answers) {
+    synchronized String open(String account, String exporter, String reply, Answers answers, boolean isSampled) {
         long now = nanoTime.getAsLong();
         while (!pending.isEmpty() && pending.values().iterator().next().untilNanos - now < 0) {
             forget(pending.keySet().iterator().next());
@@ -90,7 +90,9 @@ final class ImportReplies implements Receiver.Forwarding {
         String suffix = FastBatchReply.suffix(reply);
         Requester requester = new Requester(
                 account, exporter, reply.substring(0, reply.length() - suffix.length()), !suffix.isEmpty());
-        String key = requester.isBatch ? batches.computeIfAbsent(requester, first -> name()) : name();
+        String key = requester.isBatch
+                ? batches.computeIfAbsent(requester, first -> name())
+                : isSampled ? name() + LatencyTracker.MARK : name();
         await(key, requester, answers, now);
         askers.computeIfAbsent(account, first -> new LinkedHashSet<>()).add(key);
         return PREFIX + node + "." + key + suffix;
@@ -154,6 +156,9 @@ final class ImportReplies implements Receiver.Forwarding {
                 find(rest.substring(0, rest.length() - suffix.length()), subscription.sidText(), !suffix.isEmpty());
         if (asked == null) {
             return false;
+        }
+        if (LatencyTracker.isMarked(to)) {
+            router.latency().answered(asked.requester.exporter, to);
         }
         String account = asked.requester.account;
         String reply = asked.requester.reply + suffix;

@@ -5,6 +5,7 @@ import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.subject.interest.MessageTrace;
 import io.tidemark.gateway.subject.interest.Receiver;
 import io.tidemark.gateway.subject.interest.StreamTarget;
+import io.tidemark.gateway.subject.latency.ClientInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,12 @@ public interface Publisher {
      */
     default @Nullable Receiver receiver() {
         return null;
+    }
+
+    /** The sender's connection; null if it has none. */
+    default @Nullable ClientInfo clientInfo() {
+        Receiver own = receiver();
+        return own == null ? null : own.clientInfo();
     }
 
     /** Records where the message goes; null if it isn't traced. */

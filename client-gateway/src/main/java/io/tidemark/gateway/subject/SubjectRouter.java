@@ -16,6 +16,8 @@ import io.tidemark.gateway.subject.interest.Receiver;
 import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.Subscription;
+import io.tidemark.gateway.subject.latency.ClientInfo;
+import io.tidemark.gateway.subject.latency.LatencyMetric;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.MessageRun;
@@ -46,6 +48,7 @@ public final class SubjectRouter {
     private final DroppedMessages losses = new DroppedMessages();
     private final Deliveries deliveries;
     private final PushSubscribers subscribers;
+    private final LatencyTracker latency;
     private final IntUnaryOperator random;
     /** Each thread's caches, by account. Leaders and other nodes send to the same subject many times in a row. */
     private final ThreadLocal<Map<String, RouteCache>> caches = ThreadLocal.withInitial(HashMap::new);
@@ -78,6 +81,7 @@ public final class SubjectRouter {
         this.interest = new InterestTable(memory);
         this.deliveries = new Deliveries(this::match, interest::links, random, losses::add);
         this.subscribers = new PushSubscribers(this, deliveries, random);
+        this.latency = new LatencyTracker(this, random);
         streams.whenChanged((account, subject) -> {
             accountUsed.accept(account);
             interest.links().streamsChanged(ofStreams(account, subject));
@@ -366,6 +370,9 @@ public final class SubjectRouter {
     /** Publishes a message. If {@code queues} isn't null, no other queue groups receive it. */
     public boolean publish(RouteCache cache, Message message, @Nullable List<String> queues, Publisher publisher) {
         Match match = match(cache, message.subject());
+        if (LatencyTracker.isMarked(message.subject())) {
+            latency.responding(cache.account(), message.subject(), publisher, match.plainNodes);
+        }
         MessageTrace trace = publisher.trace();
         DeliveryRequest asked = new DeliveryRequest(
                 cache.account(), message.subject(), message, queues, publisher.receiver(), publisher.leaf(), trace);
@@ -437,12 +444,20 @@ public final class SubjectRouter {
     private boolean cross(String from, SubjectImport subjectImport, Message message, Publisher publisher) {
         String subject = subjectImport.mapper().map(message.subject(), random);
         SubjectImport.Answers answers = subjectImport.answers();
+        LatencyTracker.Sample sample =
+                answers == null ? null : latency.sample(subjectImport.account(), answers, message, publisher);
         String reply = answers == null || message.reply().isEmpty()
                 ? message.reply()
-                : replies.open(from, subjectImport.account(), message.reply(), answers);
+                : replies.open(from, subjectImport.account(), message.reply(), answers, sample != null);
+        if (sample != null) {
+            latency.awaitResponse(sample, subjectImport.account(), reply);
+            latency.watchInbox(sample, account(from), message.reply());
+        }
         RouteCache cache = cacheHere(subjectImport.account());
         Match there = match(cache, subject);
-        Bytes headers = answers == null ? message.headers() : withSender(from, message.headers());
+        Bytes headers = answers == null
+                ? message.headers()
+                : withSender(from, answers.sharesClient() ? publisher.clientInfo() : null, message.headers());
         Message crossed = new Message(subject, reply, headers, message.payload());
         boolean taken = deliveries.deliver(
                 new DeliveryRequest(subjectImport.account(), subject, crossed, null, null, ""), there);
@@ -451,6 +466,9 @@ public final class SubjectRouter {
         if (service != null && answers != null) {
             taken |= publisher.ask(service, subjectImport.account(), crossed);
         }
+        if (sample != null && !taken) {
+            sample.outcome().complete(LatencyMetric.Status.NO_RESPONDERS);
+        }
         return taken;
     }
 
@@ -458,8 +476,9 @@ public final class SubjectRouter {
      * Sets the header with the sender's account and overwrites any value from the sender, because services trust this
      * header.
      */
-    private static Bytes withSender(String account, Bytes headers) {
-        String sender = Json.object(json -> json.text("acc", account)).utf8();
+    private static Bytes withSender(String account, @Nullable ClientInfo shared, Bytes headers) {
+        String sender = Json.object(shared == null ? json -> json.text("acc", account) : shared::write)
+                .utf8();
         Bytes others =
                 NatsHeaders.find(headers, SENDER).isEmpty() ? headers : NatsHeaders.without(headers, Set.of(SENDER));
         return NatsHeaders.append(others, SENDER, sender);
@@ -487,7 +506,12 @@ public final class SubjectRouter {
 
     /** Delivers a message from another node in the cache's account. */
     public void deliver(RouteCache cache, Delivery delivery) {
-        if (!delivery.isForStore()) {
+        if (delivery.isLatencyReport()) {
+            latency.reported(delivery);
+        } else if (!delivery.isForStore()) {
+            if (LatencyTracker.isMarked(delivery.message().reply())) {
+                latency.requestArrived(cache.account(), delivery.message().reply());
+            }
             MessageTrace trace =
                     MessageTrace.of(delivery.message(), cache.account(), MessageTrace.Connection.ofNode(""));
             deliveries.deliver(delivery, match(cache, delivery.to()), trace);
@@ -520,6 +544,10 @@ public final class SubjectRouter {
     /** True if a subscription on any node has exactly this subject. A matching wildcard doesn't count. */
     boolean hasExactSubscription(String account, String subject) {
         return account(account).interest().holds(subject);
+    }
+
+    LatencyTracker latency() {
+        return latency;
     }
 
     PushSubscribers subscribers() {

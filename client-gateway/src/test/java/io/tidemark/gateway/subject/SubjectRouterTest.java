@@ -161,9 +161,9 @@ class SubjectRouterTest {
         ImportReplies replies = new ImportReplies(router, () -> 0);
         replies.hear("SERVICE");
         SubjectImport.Answers once = new SubjectImport.Answers(false, Duration.ofMinutes(2));
-        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", once);
+        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", once, false);
         for (int i = 0; i < ImportReplies.MAX_PENDING; i++) {
-            replies.open("GREEDY", "SERVICE", "inbox", once);
+            replies.open("GREEDY", "SERVICE", "inbox", once, false);
         }
 
         router.send("SERVICE", new Message(reply, "", Bytes.EMPTY, Bytes.EMPTY));
@@ -177,7 +177,8 @@ class SubjectRouterTest {
         AtomicLong now = new AtomicLong();
         ImportReplies replies = new ImportReplies(router, now::get);
         replies.hear("SERVICE");
-        String reply = replies.open(ACCOUNT, "SERVICE", "jobs", new SubjectImport.Answers(true, Duration.ofNanos(10)));
+        String reply =
+                replies.open(ACCOUNT, "SERVICE", "jobs", new SubjectImport.Answers(true, Duration.ofNanos(10)), false);
 
         for (long at : List.of(8L, 16L, 24L, 35L)) {
             now.set(at);

@@ -13,6 +13,7 @@ import io.tidemark.node.config.SharingKeys.SourceDraft;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,23 @@ final class AccountSharing {
         mappings.put("$G", ofDefaultAccount);
         accounts.forEach((name, account) -> {
             mappings.put(name, account.mappings);
+            account.exports.forEach(export -> checkLatency(account, export));
             account.imports.forEach(wanted -> sharing.add(name, wanted));
         });
         return new AccountImports(sharing.ways, mappings);
+    }
+
+    private static void checkLatency(AccountDraft account, ExportDraft export) {
+        try {
+            if (export.latency != null) {
+                export.latency.checkExport(
+                        !export.responseType.equals("Singleton"),
+                        account.exports.stream().map(each -> each.service));
+            }
+        } catch (IllegalArgumentException unusable) {
+            throw new ConfigException(
+                    "Error adding service export \"" + export.service + "\": " + unusable.getMessage());
+        }
     }
 
     static AccountOutline outline(AccountDraft account) {
@@ -44,17 +59,17 @@ final class AccountSharing {
             List<String> approved = export.accounts == null ? List.of() : export.accounts;
             exports.add(
                     export.service.isEmpty()
-                            ? new AccountOutline.Export("stream", export.stream, "", false, approved)
+                            ? new AccountOutline.Export("stream", export.stream, "", false, approved, null)
                             : new AccountOutline.Export(
-                                    "service", export.service, export.responseType, false, approved));
+                                    "service", export.service, export.responseType, false, approved, export.latency));
         }
         List<AccountOutline.Import> imports = new ArrayList<>();
         for (ImportDraft wanted : account.imports) {
             SourceDraft source = wanted.stream == null ? wanted.service : wanted.stream;
             if (source != null) {
                 String type = wanted.stream == null ? "service" : "stream";
-                imports.add(
-                        new AccountOutline.Import(type, source.account, source.subject, local(wanted, source), true));
+                imports.add(new AccountOutline.Import(
+                        type, source.account, source.subject, local(wanted, source), true, wanted.share));
             }
         }
         return new AccountOutline(exports, imports, null);
@@ -98,7 +113,11 @@ final class AccountSharing {
                 new SubjectImport(
                         source.account,
                         SubjectImport.reverseMapper(source.subject, here),
-                        new Answers(!export.responseType.equals("Singleton"), export.threshold))));
+                        new Answers(
+                                !export.responseType.equals("Singleton"),
+                                export.threshold,
+                                export.latency,
+                                wanted.share))));
     }
 
     private ExportDraft export(String kind, String account, SourceDraft source) {
@@ -106,7 +125,10 @@ final class AccountSharing {
         if (exporting == null) {
             throw new ConfigException("\"" + source.account + "\" account not defined for " + kind + " import");
         }
-        for (ExportDraft export : exporting.exports) {
+        // An export of exactly the imported service takes precedence over one with wildcards.
+        List<ExportDraft> exports = new ArrayList<>(exporting.exports);
+        exports.sort(Comparator.comparing(export -> !export.service.equals(source.subject)));
+        for (ExportDraft export : exports) {
             String subject = kind.equals("stream") ? export.stream : export.service;
             boolean isMeant = export.accountPosition > 0
                     ? account.equals(tokenAt(export.accountPosition, source.subject))

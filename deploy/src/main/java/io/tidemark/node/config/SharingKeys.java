@@ -1,12 +1,12 @@
 package io.tidemark.node.config;
 
-import static io.tidemark.node.config.ConfigSection.ignored;
 import static io.tidemark.node.config.ConfigSection.refused;
 import static io.tidemark.node.config.ConfigSection.used;
 
 import io.tidemark.gateway.subject.SubjectMappings;
 import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
+import io.tidemark.gateway.subject.latency.LatencySettings;
 import io.tidemark.node.config.ConfigSection.Cell;
 import io.tidemark.node.config.syntax.ConfigValue.Entry;
 import io.tidemark.node.config.syntax.ConfigValue.ListValue;
@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Parses an account's {@code exports}, {@code imports} and {@code mappings}. */
@@ -32,6 +33,9 @@ final class SharingKeys {
         String responseType = "Singleton";
         int accountPosition;
         Duration threshold = Duration.ofMinutes(2);
+
+        @Nullable
+        LatencySettings latency;
     }
 
     /** An entry of {@code imports}. */
@@ -44,6 +48,7 @@ final class SharingKeys {
 
         String to = "";
         String prefix = "";
+        boolean share;
     }
 
     /** The account and subject that an import names. */
@@ -81,7 +86,7 @@ final class SharingKeys {
                                         "",
                                         "",
                                         (draft, value) -> draft.threshold = value.duration()),
-                                ignored("latency", ""),
+                                used("latency", "", "", (draft, value) -> draft.latency = latency(value)),
                                 used(
                                         "account_token_position",
                                         "",
@@ -94,7 +99,39 @@ final class SharingKeys {
                 && (export.accountPosition > tokens.length || !tokens[export.accountPosition - 1].equals("*"))) {
             throw cell.problems().at(cell.place(), "account_token_position must be that of a \"*\" in the subject");
         }
+        if (export.latency != null && !export.stream.isEmpty()) {
+            throw cell.problems().at(cell.place(), "latency tracking needs a service");
+        }
         return export;
+    }
+
+    /** A subject, or a map in which nats-server ignores unknown keys. */
+    private static LatencySettings latency(Cell cell) {
+        try {
+            return cell.value() instanceof MapValue
+                    ? new LatencySettings(
+                            field(cell, "sampling").map(SharingKeys::sampling).orElse(LatencySettings.ALL),
+                            field(cell, "subject").map(Cell::text).orElse(""))
+                    : new LatencySettings(LatencySettings.ALL, cell.text());
+        } catch (IllegalArgumentException invalid) {
+            throw cell.problems().at(cell.place(), String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static Optional<Cell> field(Cell map, String key) {
+        return Optional.ofNullable(map.map().entries().get(key))
+                .map(entry -> new Cell(entry.place(), key, entry.value(), map.problems()));
+    }
+
+    private static int sampling(Cell cell) {
+        String word = cell.word();
+        if (word.strip().equalsIgnoreCase(LatencySettings.HEADERS)) {
+            return 0;
+        }
+        if (!word.matches("\\+?0*([1-9][0-9]?|100)%?")) {
+            throw cell.problems().at(cell.place(), "latency sampling must be from 1 to 100 percent, or \"headers\"");
+        }
+        return Integer.parseInt(word.replace("%", ""));
     }
 
     private static String responseType(Cell cell) {
@@ -111,7 +148,7 @@ final class SharingKeys {
                                 used("service", "", "", (draft, value) -> draft.service = source(value)),
                                 used("to", "", "", (draft, value) -> draft.to = value.word()),
                                 used("prefix", "", "", (draft, value) -> draft.prefix = value.word()),
-                                ignored("share", ""),
+                                used("share", "", "", (draft, value) -> draft.share = value.flag()),
                                 refused("allow_trace")))
                 .read(cell, wanted);
         return wanted;

@@ -95,7 +95,7 @@ public final class AccountEndpoints {
     private static AccountOutline withSystemServices(AccountOutline own, String account) {
         List<AccountOutline.Export> exports = new ArrayList<>(own.exports());
         for (String subject : List.of("$SYS.REQ.ACCOUNT.*.*", "$SYS.REQ.USER.*.INFO")) {
-            exports.add(new AccountOutline.Export("service", subject, "Stream", false, List.of()));
+            exports.add(new AccountOutline.Export("service", subject, "Stream", false, List.of(), null));
         }
         List<AccountOutline.Import> imports = new ArrayList<>(own.imports());
         String ofAccount = "$SYS.REQ.ACCOUNT." + account;
@@ -104,7 +104,7 @@ public final class AccountEndpoints {
                         "$SYS.REQ.ACCOUNT.PING.STATZ", ofAccount + ".STATZ",
                         "$SYS.REQ.USER.INFO", "$SYS.REQ.USER." + account + ".INFO"))
                 .forEach((local, subject) ->
-                        imports.add(new AccountOutline.Import("service", account, subject, local, true)));
+                        imports.add(new AccountOutline.Import("service", account, subject, local, true, false)));
         return new AccountOutline(exports, imports, own.token());
     }
 
@@ -134,7 +134,7 @@ public final class AccountEndpoints {
             json.objects("exports", outline.exports(), AccountEndpoints::exported);
         }
         if (!outline.imports().isEmpty()) {
-            json.objects("imports", outline.imports(), AccountEndpoints::imported);
+            json.objects("imports", outline.imports(), this::imported);
         }
         if (token != null) {
             token(json, token);
@@ -158,16 +158,25 @@ public final class AccountEndpoints {
                 .flagIfAny("token_req", export.needsToken())
                 .textIfAny("response_type", export.responseType())
                 .textsIfAny("approved_accounts", export.approved());
+        if (export.latency() != null) {
+            json.object("service_latency", export.latency()::write);
+        }
     }
 
-    private static void imported(Json json, AccountOutline.Import wanted) {
+    private void imported(Json json, AccountOutline.Import wanted) {
         json.text("subject", wanted.subject())
                 .text("account", wanted.account())
                 .text("local_subject", wanted.localSubject())
                 .text("type", wanted.type())
                 .flag("invalid", !wanted.isGranted())
-                .flag("share", false)
+                .flag("share", wanted.sharesClient())
                 .flag("tracking", false);
+        if (wanted.isGranted() && wanted.type().equals("service")) {
+            outline(wanted.account())
+                    .serviceExport(wanted.subject())
+                    .map(AccountOutline.Export::latency)
+                    .ifPresent(latency -> json.object("latency", latency::write));
+        }
     }
 
     private static void token(Json json, AccountOutline.JwtView token) {

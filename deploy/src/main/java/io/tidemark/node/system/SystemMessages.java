@@ -1,11 +1,11 @@
 package io.tidemark.node.system;
 
 import io.tidemark.gateway.Gateway;
-import io.tidemark.gateway.api.request.RandomName;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.api.AdvisoryJson.Event;
 import io.tidemark.gateway.json.api.SystemEventJson;
+import io.tidemark.gateway.wire.RandomName;
 import io.tidemark.node.config.NodeConfig;
 import io.tidemark.node.monitor.AccountEndpoints;
 import io.tidemark.node.monitor.AccountTraffic;

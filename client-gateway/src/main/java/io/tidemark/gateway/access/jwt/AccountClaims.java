@@ -45,6 +45,7 @@ public final class AccountClaims {
                 JwtImports.checkImport(wanted);
                 checkActivation(account, wanted);
             }
+            account.nats().objects("exports").forEach(JwtImports::latency);
         } catch (IllegalArgumentException unusable) {
             throw new RefusedException(String.valueOf(unusable.getMessage()));
         }

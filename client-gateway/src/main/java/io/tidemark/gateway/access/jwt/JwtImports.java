@@ -9,13 +9,16 @@ import io.tidemark.gateway.subject.SubjectMappings.Destination;
 import io.tidemark.gateway.subject.SubjectMappings.Mapping;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.SubjectImport.Answers;
+import io.tidemark.gateway.subject.latency.LatencySettings;
 import io.tidemark.stream.model.subject.Subject;
 import io.tidemark.stream.model.subject.SubjectMapper;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +68,7 @@ final class JwtImports {
     AccountOutline outline(JwtAccount account) {
         return new AccountOutline(
                 account.nats().objects("exports").stream()
-                        .map(JwtImports::outlineOfExport)
+                        .map(export -> outlineOfExport(account, export))
                         .toList(),
                 account.nats().objects("imports").stream()
                         .map(wanted -> outlineOfImport(account, wanted))
@@ -73,13 +76,56 @@ final class JwtImports {
                 account.tokenAt(now));
     }
 
-    private static AccountOutline.Export outlineOfExport(JsonObject export) {
+    private static AccountOutline.Export outlineOfExport(JwtAccount account, JsonObject export) {
         return new AccountOutline.Export(
                 export.text("type"),
                 export.text("subject"),
                 export.text("response_type"),
                 export.flag("token_req"),
-                List.of());
+                List.of(),
+                usableLatency(account, export));
+    }
+
+    /** Null if the export has no latency tracking. Throws {@link IllegalArgumentException} if its claims are invalid. */
+    static @Nullable LatencySettings latency(JsonObject export) {
+        if (!export.hasObject("service_latency")) {
+            return null;
+        }
+        if (!export.text("type").equals("service")) {
+            throw new IllegalArgumentException("latency tracking needs a service");
+        }
+        JsonObject claims = export.object("service_latency");
+        String word = claims.text("sampling");
+        if (!word.isEmpty() && !word.equalsIgnoreCase(LatencySettings.HEADERS)) {
+            throw new IllegalArgumentException("unknown latency sampling \"" + word + "\"");
+        }
+        return new LatencySettings(claims.number("sampling", 0), claims.text("results"));
+    }
+
+    /** A service whose latency can't be tracked works without it. */
+    private static @Nullable LatencySettings usableLatency(JwtAccount account, JsonObject export) {
+        try {
+            LatencySettings latency = latency(export);
+            if (latency != null) {
+                latency.checkExport(
+                        hasSeveralResponses(export),
+                        account.nats().objects("exports").stream()
+                                .filter(each -> each.text("type").equals("service"))
+                                .map(each -> each.text("subject")));
+            }
+            return latency;
+        } catch (IllegalArgumentException unusable) {
+            LOG.warn(
+                    "latency of export \"{}\" of account {} isn't tracked: {}",
+                    export.text("subject"),
+                    account.name(),
+                    unusable.getMessage());
+            return null;
+        }
+    }
+
+    private static boolean hasSeveralResponses(JsonObject export) {
+        return !List.of("", "Singleton").contains(export.text("response_type"));
     }
 
     private AccountOutline.Import outlineOfImport(JwtAccount account, JsonObject wanted) {
@@ -87,7 +133,12 @@ final class JwtImports {
         boolean isGranted =
                 exporting != null && export(account, exporting, wanted).isPresent();
         return new AccountOutline.Import(
-                wanted.text("type"), wanted.text("account"), exported(wanted), local(wanted), isGranted);
+                wanted.text("type"),
+                wanted.text("account"),
+                exported(wanted),
+                local(wanted),
+                isGranted,
+                wanted.flag("share"));
     }
 
     /** Reads the account's subject mappings. Unusable destinations are skipped and logged. */
@@ -160,10 +211,11 @@ final class JwtImports {
         }
     }
 
+    /** An export of exactly the imported subject takes precedence over one with wildcards. */
     private Optional<JsonObject> export(JwtAccount account, JwtAccount exporting, JsonObject wanted) {
         return exporting.nats().objects("exports").stream()
                 .filter(each -> permits(each, account, exporting, wanted))
-                .findFirst();
+                .max(Comparator.comparing(each -> each.text("subject").equals(exported(wanted))));
     }
 
     private boolean permits(JsonObject export, JwtAccount account, JwtAccount exporting, JsonObject wanted) {
@@ -243,9 +295,10 @@ final class JwtImports {
 
         long threshold = export.number("response_threshold", 0);
         Answers answers = new Answers(
-                !export.text("response_type").isEmpty()
-                        && !export.text("response_type").equals("Singleton"),
-                threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold));
+                hasSeveralResponses(export),
+                threshold == 0 ? DEFAULT_THRESHOLD : Duration.ofNanos(threshold),
+                usableLatency(exporting, export),
+                wanted.flag("share"));
         return new ImportRoute(
                 account.account().name(),
                 SubjectImport.pattern(local(wanted)),

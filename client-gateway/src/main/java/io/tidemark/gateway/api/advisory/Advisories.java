@@ -2,13 +2,13 @@ package io.tidemark.gateway.api.advisory;
 
 import io.tidemark.gateway.api.request.ApiReplies;
 import io.tidemark.gateway.api.request.ApiRequest;
-import io.tidemark.gateway.api.request.RandomName;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.json.api.AdvisoryJson;
 import io.tidemark.gateway.json.api.AdvisoryJson.Action;
 import io.tidemark.gateway.json.api.AdvisoryJson.DeliveryGroup;
 import io.tidemark.gateway.json.api.AdvisoryJson.DeliveryView;
 import io.tidemark.gateway.json.api.AdvisoryJson.Event;
+import io.tidemark.gateway.wire.RandomName;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.StreamState;
 import java.util.function.Function;

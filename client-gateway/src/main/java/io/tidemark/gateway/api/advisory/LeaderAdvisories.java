@@ -1,11 +1,11 @@
 package io.tidemark.gateway.api.advisory;
 
 import io.tidemark.gateway.api.request.ApiReplies;
-import io.tidemark.gateway.api.request.RandomName;
 import io.tidemark.gateway.api.request.ServerIdentity;
 import io.tidemark.gateway.json.api.AdvisoryJson;
 import io.tidemark.gateway.json.api.AdvisoryJson.Event;
 import io.tidemark.gateway.json.api.AdvisoryJson.ReplicatedAsset;
+import io.tidemark.gateway.wire.RandomName;
 import io.tidemark.meta.image.GroupRecovery;
 import io.tidemark.meta.image.GroupRecovery.RecoveredStream;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;

@@ -86,6 +86,9 @@ public interface Links {
         /** A pseudo queue group that addresses the node's services. */
         private static final String SERVICES = "its services";
 
+        /** A pseudo queue group that addresses the node's latency tracking. */
+        private static final String LATENCY = "its latency tracking";
+
         public Delivery {
             queues = List.copyOf(queues);
         }
@@ -103,6 +106,15 @@ public interface Links {
         /** A request for a service, relayed by a node without a store. */
         public static Delivery forServices(String account, Message message) {
             return new Delivery(account, message.subject(), false, List.of(SERVICES), 0, message);
+        }
+
+        /** The measurement of a responder's node, for the node that sampled the request. */
+        public static Delivery latencyReport(String account, Message report) {
+            return new Delivery(account, report.subject(), false, List.of(LATENCY), 0, report);
+        }
+
+        public boolean isLatencyReport() {
+            return !plain && queues.contains(LATENCY);
         }
 
         /** True for a consumer delivery, which carries the subject under which it was stored. */

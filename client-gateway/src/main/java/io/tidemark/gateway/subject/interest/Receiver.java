@@ -1,6 +1,8 @@
 package io.tidemark.gateway.subject.interest;
 
+import io.tidemark.gateway.subject.latency.ClientInfo;
 import io.tidemark.stream.model.message.MessageRun;
+import org.jspecify.annotations.Nullable;
 
 /** A subscriber: a client's session or a component inside the node. All methods may be called on any thread. */
 public interface Receiver {
@@ -29,6 +31,11 @@ public interface Receiver {
     /** Identifies the receiver in message traces. */
     default MessageTrace.Connection connection() {
         return MessageTrace.Connection.INTERNAL;
+    }
+
+    /** Identifies the receiver to services and in latency metrics; null unless it is a connection. */
+    default @Nullable ClientInfo clientInfo() {
+        return null;
     }
 
     /** False if the receiver's permissions deny messages on this subject. */

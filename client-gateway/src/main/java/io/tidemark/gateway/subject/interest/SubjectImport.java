@@ -1,5 +1,6 @@
 package io.tidemark.gateway.subject.interest;
 
+import io.tidemark.gateway.subject.latency.LatencySettings;
 import io.tidemark.stream.model.subject.SubjectMapper;
 import io.tidemark.stream.model.subject.SubjectTransform;
 import java.time.Duration;
@@ -17,8 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record SubjectImport(
         String account, SubjectMapper mapper, @Nullable Answers answers) implements Interest {
-    /** The responses allowed for a request: one or any number, within a time limit. */
-    public record Answers(boolean several, Duration within) {}
+    /**
+     * The responses allowed for a request: one or any number, within a time limit.
+     *
+     * @param latency how the exporting account measures them; null if it doesn't
+     * @param sharesClient whether the exporting account learns the identity of the requesting client
+     */
+    public record Answers(
+            boolean several, Duration within, @Nullable LatencySettings latency, boolean sharesClient) {
+        public Answers(boolean several, Duration within) {
+            this(several, within, null, false);
+        }
+    }
 
     /**
      * Maps subjects of the first pattern to the second, whose wildcards correspond to those of the first in order.

@@ -8,6 +8,8 @@ import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.subject.AccountImports;
 import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.SubjectMappings;
+import io.tidemark.gateway.subject.interest.SubjectImport;
+import io.tidemark.gateway.subject.latency.LatencySettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +24,11 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Resolves imports between accounts whose JWTs were created by the NATS jwt library. */
 class JwtImportsTest {
@@ -150,5 +155,37 @@ class JwtImportsTest {
         JwtAccount account = new JwtAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, JsonObject.EMPTY), "", false);
 
         assertThat(account.account().limits()).isEqualTo(new ClientLimits(0, 0, 0, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "25, metrics, Singleton, 25",
+        "'\"Headers\"', metrics, '', 0",
+        "101, metrics, '',",
+        "'\"often\"', metrics, '',",
+        "25, metrics.*, '',",
+        "25, ask, '',",
+        "25, metrics, Stream,"
+    })
+    void aServiceIsTrackedIfItsLatencyClaimsAreUsable(
+            String sampling, String results, String responses, @Nullable Long percent) {
+        JsonObject nats = JsonObject.read(
+                        """
+                {"imports": [{"type": "service", "account": "KEY", "subject": "ask", "share": true}],
+                 "exports": [{"type": "service", "subject": "ask", "response_type": "%s",
+                              "service_latency": {"sampling": %s, "results": "%s"}}]}
+                """.formatted(responses, sampling, results).getBytes(StandardCharsets.UTF_8))
+                .orElseThrow();
+        JwtAccount account = new JwtAccount(new Jwt("", "KEY", "", "A", 0, 0, 0, nats), "", false);
+
+        ImportRoute route = new JwtImports(Map.of("KEY", account), 0)
+                .imports("KEY")
+                .imports()
+                .get(0);
+
+        SubjectImport.Answers answers =
+                Objects.requireNonNull(route.subjectImport().answers());
+        assertThat(answers.sharesClient()).isTrue();
+        assertThat(answers.latency()).isEqualTo(percent == null ? null : new LatencySettings(percent, results));
     }
 }

@@ -1,4 +1,4 @@
-package io.tidemark.gateway.api.request;
+package io.tidemark.gateway.wire;
 
 import java.security.SecureRandom;
 
