@@ -27,6 +27,7 @@ final class AppendAnswer implements FrameAnswer {
     private final List<MessageBlock> block = new ArrayList<>(1);
     private int attempt;
     private boolean isLarge;
+    private boolean mayBeApplied;
 
     AppendAnswer(StreamTarget stream, RouteCache account, PubAcks acks, AppendBatcher batcher) {
         this.stream = stream;
@@ -150,6 +151,12 @@ final class AppendAnswer implements FrameAnswer {
             refuseAll(JetStreamApiError.STREAM_NOT_FOUND.rejected());
             return;
         }
+        if (mayBeApplied && !isClosed) {
+            // A closed stream still knows the frames that it has stored. A deleted one may have stored and delivered
+            // these.
+            unknown();
+            return;
+        }
         MessageBlock.Walk walk = block.get(0).walk();
         while (walk.next()) {
             batcher.takeBack(stream, isClosed, account, again(walk));
@@ -180,5 +187,10 @@ final class AppendAnswer implements FrameAnswer {
     @Override
     public void streamGone() {
         notFound(false);
+    }
+
+    @Override
+    public void mayBeApplied() {
+        mayBeApplied = true;
     }
 }

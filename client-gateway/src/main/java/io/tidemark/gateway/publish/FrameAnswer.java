@@ -11,4 +11,7 @@ interface FrameAnswer {
 
     /** The stream no longer exists. */
     void streamGone();
+
+    /** Called before the outcome if an attempt stayed unanswered, so that the frame may have been applied. */
+    default void mayBeApplied() {}
 }

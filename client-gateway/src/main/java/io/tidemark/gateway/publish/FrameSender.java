@@ -195,7 +195,7 @@ final class FrameSender {
         } else if (opened && (reply instanceof StreamReply.FrameGap || reply instanceof StreamReply.UnknownProposer)) {
             forgotten(frame);
         } else if (reply instanceof StreamReply.UnknownStream) {
-            gone();
+            gone(frame);
         } else if (reply instanceof StreamReply.UnknownProposer unknown) {
             unknownProposer(frame, unknown.logTimeNanos());
         } else {
@@ -284,6 +284,7 @@ final class FrameSender {
                 frame.operation = new Nothing(JetStreamApiError.SYSTEM_UNAVAILABLE.rejected());
             }
             wasResent = true;
+            frame.answer.mayBeApplied();
             ask(frame);
         }
         while (!waiting.isEmpty() && isLate(waiting.getFirst(), now)) {
@@ -312,7 +313,11 @@ final class FrameSender {
         onProgress.run();
     }
 
-    private void gone() {
+    private void gone(OutgoingFrame refused) {
+        // Frames are applied in order, so those after a frame that was never applied weren't either.
+        sent.stream()
+                .filter(frame -> wasResent || frame.number < refused.number)
+                .forEach(frame -> frame.answer.mayBeApplied());
         List<OutgoingFrame> all = new ArrayList<>(sent);
         all.addAll(waiting);
         for (OutgoingFrame frame : all) {

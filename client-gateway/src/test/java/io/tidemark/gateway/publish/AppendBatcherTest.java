@@ -12,6 +12,7 @@ import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.model.JetStreamApiError;
@@ -241,6 +242,24 @@ class AppendBatcherTest {
 
         assertThat(stream.stored).containsExactly("first", "c");
         assertThat(acks).containsExactly("ack.c {\"stream\":\"S\",\"seq\":2}");
+    }
+
+    @Test
+    void aMessageThatADeletedStreamMayHaveStoredIsNotRoutedAgain() {
+        StreamTarget ofTemplate = new StreamTarget(1, "S", false, false, true);
+        for (String reply : List.of("ack.sent", "ack.waiting")) {
+            batcher.append(ofTemplate, account, new Message("s", reply, Bytes.EMPTY, Bytes.EMPTY));
+            batcher.flush();
+        }
+        stream.asked.remove(0).answer().completeExceptionally(new IllegalStateException("the response is lost"));
+        loop.run();
+        loop.advance(1_000_000_000L);
+
+        stream.asked.remove(0).answer().complete(new StreamResponse.Replied(new StreamReply.UnknownStream()));
+        loop.run();
+
+        // This router has no templates, so it refuses each message that is routed again.
+        assertThat(acks).singleElement().asString().startsWith("ack.waiting").contains("template not found");
     }
 
     @Test
