@@ -37,7 +37,11 @@ public record ChainLink(Bytes covered, String previous, String hash) {
     /** Links a new message to the previous one. Hashes that the message brings along are dropped. */
     public static ChainLink after(
             String previous, long sequence, long timeNanos, Bytes subject, Bytes headers, Bytes body) {
-        Bytes own = HeaderBlock.remove(HeaderBlock.remove(headers, PREVIOUS_HEADER), HASH_HEADER);
+        // Without the version line, a restore or a mirror would take a part of the link for a status, and remove it.
+        boolean hasVersion =
+                headers.slice(0, Math.min(headers.size(), NO_HEADERS.size())).equals(NO_HEADERS);
+        Bytes block = headers.isEmpty() || hasVersion ? headers : NO_HEADERS.concat(headers);
+        Bytes own = HeaderBlock.remove(HeaderBlock.remove(block, PREVIOUS_HEADER), HASH_HEADER);
         Bytes covered = own.isEmpty()
                 ? NO_HEADERS
                 : HeaderBlock.isTerminated(own) ? own.slice(0, own.size() - END.length()) : own.concat(Bytes.utf8(END));
