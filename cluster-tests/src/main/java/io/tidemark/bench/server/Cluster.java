@@ -55,6 +55,7 @@ public final class Cluster implements Closeable {
                     server_name: %s
                     listen: 127.0.0.1:%d
                     http: 127.0.0.1:%d
+                    max_payload: 16MB
                     jetstream { store_dir: "%s"%s }
                     """.formatted(
                     name, client, monitor, home.resolve(DATA), choice.syncAlways() ? ", sync_interval: always" : "");

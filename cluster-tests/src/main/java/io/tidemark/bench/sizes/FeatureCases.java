@@ -3,6 +3,7 @@ package io.tidemark.bench.sizes;
 import static io.tidemark.bench.sizes.Cases.SAMPLE;
 import static io.tidemark.bench.sizes.Cases.WINDOW;
 
+import io.tidemark.bench.check.CheckFailed;
 import java.io.IOException;
 import java.util.List;
 
@@ -48,6 +49,16 @@ final class FeatureCases {
                     "take the first message of each of a thousand subjects, in order per subject",
                     "",
                     FeatureCases::subjectOrder),
+            new Case(
+                    "chain",
+                    "a thousand single publishes to a tamper-evident stream (Tidemark only)",
+                    ",\"metadata\":{\"tidemark.chain\":\"sha256\"}",
+                    FeatureCases::chain),
+            new Case(
+                    "templates",
+                    "a template creates ten streams, after one for each five hundred messages (Tidemark only)",
+                    "",
+                    FeatureCases::templates),
             new Case("backup", "back all up: ten times the size takes ten times as long", "", FeatureCases::backup));
 
     private FeatureCases() {}
@@ -142,5 +153,28 @@ final class FeatureCases {
             session.publish(SAMPLE, WINDOW, false, i -> "s" + i);
             session.awaitMessages(copy, size + SAMPLE);
         });
+    }
+
+    private static void chain(Session session, int size) throws IOException {
+        session.publish(size, WINDOW, false, i -> "s" + i % 1000);
+        session.timed(() -> session.publish(SAMPLE, 16, false, i -> "s"));
+        String info = session.request("STREAM.INFO.SIZES", "").text();
+        if (!info.contains("\"tidemark.chain.head\":\"" + (size + SAMPLE) + ":")) {
+            throw new CheckFailed("the head of the chain isn't the last message: " + info);
+        }
+    }
+
+    private static void templates(Session session, int size) throws IOException {
+        session.request("STREAM.DELETE.SIZES", "");
+        session.request("STREAM.TEMPLATE.CREATE.SIZES", "{\"name\":\"SIZES\",\"config\":{\"subjects\":[\"SIZES.*\"]}}");
+        try {
+            session.publish(size, WINDOW, false, i -> "old" + i / 500);
+            session.timed(() -> session.publish(SAMPLE, 100, false, i -> "new" + i / 100));
+            for (int i = 0; i < SAMPLE / 100; i++) {
+                session.awaitMessages("SIZES_new" + i, 100);
+            }
+        } finally {
+            session.request("STREAM.TEMPLATE.DELETE.SIZES", "");
+        }
     }
 }

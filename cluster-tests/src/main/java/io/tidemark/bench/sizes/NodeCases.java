@@ -33,7 +33,12 @@ final class NodeCases {
                     "streams",
                     "a stream with a consumer for each thousand messages of 10 KB: look at the memory",
                     "",
-                    NodeCases::streams));
+                    NodeCases::streams),
+            new Case(
+                    "large-messages",
+                    "store and take four messages of 16 MB, after small ones: look at the memory",
+                    "",
+                    NodeCases::largeMessages));
 
     private NodeCases() {}
 
@@ -82,5 +87,16 @@ final class NodeCases {
                 session.publish(SAMPLE, 100, false, i -> subject);
             }
         });
+    }
+
+    private static void largeMessages(Session session, int size) throws IOException {
+        session.publish(size, WINDOW, false, i -> "s");
+        Cases.consumer(session, "C", "\"filter_subject\":\"SIZES.large\"");
+        session.payloadBytes(16 << 20);
+        session.timed(() -> {
+            session.publish(4, 1, false, i -> "large");
+            session.fetch("C", 4);
+        });
+        session.expectMessages(size + 4);
     }
 }

@@ -274,6 +274,7 @@ final class SeededNode {
         return """
                 server_name: %s
                 listen: "127.0.0.1:-1"
+                max_payload: 16MB
                 jetstream { store_dir: "%s" }
                 cluster { name: seeded, listen: "%s", raft_port: %d, routes: [%s] }
                 """.formatted(name(), directory, network.routeAddress(number), network.raftPort(number), routes);

@@ -24,6 +24,7 @@ final class Steps {
     private static final int UNTIL_CALM = 3_600_000;
 
     private static final int BULK_MESSAGE_BYTES = 100_000;
+    private static final List<Integer> LARGE_MESSAGE_BYTES = List.of(1_100_000, 3_000_000, 9_000_000);
 
     /** The limit of bulk messages in a run, because each calm reads all of them. */
     private static final int BULK_MESSAGES_MAX = 700;
@@ -133,14 +134,22 @@ final class Steps {
         String stream = dice.oneOf(streams);
         int count = Math.min(dice.oneOf(50, 220, 220), BULK_MESSAGES_MAX - bulkMessages);
         bulkMessages += count;
-        add("publish " + count + " x " + BULK_MESSAGE_BYTES + " bytes to " + stream + ", and flush", cluster -> {
-            Deadline deadline = Deadline.in(5000);
-            for (int sent = 0; sent < count && deadline.isAhead(); sent += 10) {
-                CompletableFuture<Boolean> acked = cluster.workload().publish(stream, 10, BULK_MESSAGE_BYTES);
-                deadline.awaitWhile(() -> !acked.isDone());
-            }
-            cluster.flush();
-        });
+        // Derived from the step's position, since another draw would change the later steps of every seed.
+        int largeBytes = count == 0 ? 0 : LARGE_MESSAGE_BYTES.get(steps.size() % LARGE_MESSAGE_BYTES.size());
+        add(
+                "publish %d and %d x %d bytes to %s, and flush"
+                        .formatted(largeBytes, count, BULK_MESSAGE_BYTES, stream),
+                cluster -> {
+                    if (largeBytes > 0) {
+                        cluster.workload().publish(stream, 1, largeBytes);
+                    }
+                    Deadline deadline = Deadline.in(5000);
+                    for (int sent = 0; sent < count && deadline.isAhead(); sent += 10) {
+                        CompletableFuture<Boolean> acked = cluster.workload().publish(stream, 10, BULK_MESSAGE_BYTES);
+                        deadline.awaitWhile(() -> !acked.isDone());
+                    }
+                    cluster.flush();
+                });
     }
 
     private void scale() {

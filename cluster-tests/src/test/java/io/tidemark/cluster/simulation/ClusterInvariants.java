@@ -18,12 +18,16 @@ import io.tidemark.storage.Bytes;
 import io.tidemark.storage.GroupStore;
 import io.tidemark.stream.command.StreamCodec;
 import io.tidemark.stream.command.StreamReply;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.message.ChainHead;
+import io.tidemark.stream.model.message.ChainLink;
 import io.tidemark.stream.model.message.StoredMessage;
 import io.tidemark.stream.model.subject.SubjectFilter;
 import io.tidemark.stream.state.consumer.ConsumerReader;
 import io.tidemark.stream.state.read.MessageCursor;
 import io.tidemark.stream.state.read.StreamReader;
+import io.tidemark.stream.state.table.ChainRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +61,7 @@ final class ClusterInvariants implements RaftObserver {
     private final Set<PeerId> lost = new HashSet<>();
     private final SimulatedCluster cluster;
     private MetaImage image = MetaImage.EMPTY;
+    private Consumer<MetaImage> imageWatcher = committed -> {};
     private long metaIndex;
     private int destroyed;
     private int installs;
@@ -81,6 +87,28 @@ final class ClusterInvariants implements RaftObserver {
     /** The newest committed image. */
     MetaImage image() {
         return image;
+    }
+
+    /** Sets a check of each committed image. */
+    void watchImages(Consumer<MetaImage> watcher) {
+        imageWatcher = watcher;
+    }
+
+    /** The messages on the stream's leader; none if it has no leader. */
+    List<StoredMessage> messages(StreamAssignment stream) {
+        return cluster.leader(stream.group())
+                .map(leader -> messages(leader.store(), stream))
+                .orElse(List.of());
+    }
+
+    private static List<StoredMessage> messages(GroupStore store, StreamAssignment stream) {
+        List<StoredMessage> all = new ArrayList<>();
+        try (MessageCursor messages = new StreamReader(store, stream.number()).scan(SubjectFilter.ALL, 1)) {
+            while (messages.next()) {
+                all.add(messages.message());
+            }
+        }
+        return all;
     }
 
     /** A summary of the run's events, to show that it wasn't trivial. */
@@ -175,6 +203,7 @@ final class ClusterInvariants implements RaftObserver {
             }
             next.tombstones().values().forEach(tombstone -> tombstoned.add(tombstone.group()));
             image = next;
+            imageWatcher.accept(next);
         }
     }
 
@@ -388,6 +417,7 @@ final class ClusterInvariants implements RaftObserver {
                     of(stream.group()).storesAreIdenticalAtOneIndex(member, member.appliedIndex());
                     ackedPublishIsReadable(member, stream);
                     aStreamShowsOnlyWhatWasSentToIt(member.store(), stream);
+                    aChainVerifies(member, stream);
                 }
             }
         }
@@ -435,6 +465,32 @@ final class ClusterInvariants implements RaftObserver {
                     violate("PublishIsStoredOnce", payload + " in " + stream);
                 }
             }
+        }
+    }
+
+    /** The workloads remove no message from a tamper-evident stream, so its chain is whole. */
+    private void aChainVerifies(SimulatedRaft<?, ?, ?> member, StreamAssignment stream) {
+        if (!ChainRules.isChained(stream.config())) {
+            return;
+        }
+        String replica = stream.config().name() + " on n" + member.node().id;
+        ChainHead head = ChainHead.START;
+        for (StoredMessage message : messages(member.store(), stream)) {
+            long sequence = head.sequence() + 1;
+            ChainLink expected = ChainLink.after(
+                    head.hash(),
+                    sequence,
+                    message.timeNanos(),
+                    Bytes.utf8(message.subject()),
+                    message.headers(),
+                    message.payload());
+            if (message.sequence() != sequence || !expected.equals(ChainLink.of(message.headers()))) {
+                violate("AChainVerifies", replica + " differs at sequence " + sequence);
+            }
+            head = new ChainHead(sequence, expected.hash());
+        }
+        if (!head.equals(ChainRow.read(member.store(), stream.number()))) {
+            violate("AChainVerifies", replica + " doesn't show the head " + head);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.meta.reconcile.Reconciler;
 import io.tidemark.node.backend.DesiredStreams;
 import io.tidemark.node.backend.HostedStreams;
 import io.tidemark.node.backend.InactiveConsumerRemoval;
+import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupId;
 import io.tidemark.raft.Peer;
 import io.tidemark.raft.PeerId;
@@ -50,6 +51,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
     private final Outbox outbox;
     private final Map<Integer, ClientLink> toLeaders = new HashMap<>();
     private @Nullable Running running;
+    private int featureLevel = 1;
 
     /** The in-memory state, which a crash discards. */
     private record Running(MetaGroup meta, StreamGroups groups) {}
@@ -78,14 +80,19 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
         return running == null ? null : running.meta;
     }
 
+    /** Call before the first boot. Raising the level adds entries, so it isn't done for workloads with pinned seeds. */
+    void supportNewestFeatureLevel() {
+        featureLevel = FeatureLevels.BUILD.newest();
+    }
+
     @Override
     public void boot() {
         SimulatedThread thread = new SimulatedThread(node);
         SplittableRandom random = new SplittableRandom(node.timeline.between(0, Long.MAX_VALUE));
         MetaGroup meta = new MetaGroup(node.host(), this, thread, random, MetaGroup.Mode.CLUSTERED, POLICY);
         InactiveConsumerRemoval inactive = new InactiveConsumerRemoval(meta, (account, stream, consumer) -> {});
-        StreamGroups groups =
-                new StreamGroups(StreamReplica.runtime(node, outbox, inactive, meta::image, this::askLeader));
+        StreamGroups groups = new StreamGroups(StreamReplica.runtime(
+                node, outbox, inactive, meta::image, request -> askLeader(request, SimulatedCluster.NODES)));
         Reconciler reconciler = new Reconciler(meta, node.host(), this, new HostedStreams(groups, meta), thread);
         running = new Running(meta, groups);
         meta.watch(new DesiredStreams(groups)::update);
@@ -141,7 +148,7 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
                 raft,
                 node.peer().node() + ":6222",
                 node.peer().node() + ":4222",
-                1,
+                featureLevel,
                 StoreLimits.UNLIMITED,
                 List.of());
     }
@@ -186,11 +193,11 @@ final class ClusterMember implements Program, StreamHost, MetaLink {
     }
 
     /**
-     * Sends a request from one stream to another, trying a few nodes. A response that arrives after a crash is lost.
+     * Sends a request to a stream's leader, trying that many nodes. A response that arrives after a crash is lost.
      */
-    private CompletableFuture<StreamResponse> askLeader(StreamRequest request) {
+    CompletableFuture<StreamResponse> askLeader(StreamRequest request, int tries) {
         CompletableFuture<StreamResponse> answer = new CompletableFuture<>();
-        askLeader(request, SimulatedCluster.NODES, node.boots(), answer);
+        askLeader(request, tries, node.boots(), answer);
         return answer;
     }
 

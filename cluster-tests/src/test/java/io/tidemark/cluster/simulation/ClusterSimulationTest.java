@@ -22,9 +22,16 @@ final class ClusterSimulationTest {
         assertThat(Seeds.red(Pipeline.KIND, 100)).isEmpty();
     }
 
+    @Test
+    void templatesCreateAndDeleteStreamsWithoutLosingMessages() {
+        assertThat(Seeds.red(TemplateWorkload.KIND, 80)).isEmpty();
+    }
+
     @ParameterizedTest(name = "seed {0}")
     @CsvSource({"1", "2", "3"})
     void aRunIsAFunctionOfItsSeed(long seed) {
         assertThat(KIND.run(seed, Defect.NONE)).isEqualTo(KIND.run(seed, Defect.NONE));
+        assertThat(TemplateWorkload.KIND.run(seed, Defect.NONE))
+                .isEqualTo(TemplateWorkload.KIND.run(seed, Defect.NONE));
     }
 }

@@ -1,6 +1,8 @@
 package io.tidemark.cluster.simulation;
 
 import io.tidemark.meta.MetaGroup;
+import io.tidemark.meta.command.MetaCommand;
+import io.tidemark.meta.command.MetaCommand.CreateStream;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.state.MetaTables;
 import io.tidemark.raft.Group;
@@ -31,17 +33,22 @@ import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.ConsumerOutcome;
 import io.tidemark.stream.leader.desired.DesiredStream;
 import io.tidemark.stream.model.config.DesiredConsumers;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.ChainHead;
 import io.tidemark.stream.port.StreamCommandSender;
+import io.tidemark.stream.state.table.ChainRow;
 import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -241,6 +248,80 @@ enum Defect {
         }
     },
 
+    CHAIN_THAT_BEGINS_AGAIN("A stream forgets the head of its chain when it gets a group of its own.") {
+        @Override
+        Simulation.Kind kind() {
+            return Pipeline.KIND;
+        }
+
+        @Override
+        void seeded(WriteBatch batch) {
+            IntStream.rangeClosed(1, Pipeline.STREAMS.size())
+                    .filter(stream -> ChainRow.read(batch, stream) != null)
+                    .forEach(stream -> ChainRow.write(batch, stream, ChainHead.START));
+        }
+    },
+    STREAM_FOR_ALL_SUBJECTS("A template's stream captures all subjects of the template.") {
+        @Override
+        Simulation.Kind kind() {
+            return TemplateWorkload.KIND;
+        }
+
+        @Override
+        CreateStream creation(CreateStream real) {
+            StreamConfig config = real.config();
+            String all = config.subjects().get(0).replaceFirst("\\..*", ".>");
+            return changed(real, config.named(config.name(), List.of(all)), real.template());
+        }
+    },
+    MAX_STREAMS_CHECKED_EARLY("Only the publisher's node counts a template's streams.") {
+        @Override
+        Simulation.Kind kind() {
+            return TemplateWorkload.KIND;
+        }
+
+        @Override
+        CreateStream creation(CreateStream real) {
+            return changed(
+                    real,
+                    real.config(),
+                    new CreateStream.FromTemplate(
+                            Objects.requireNonNull(real.template()).id(), 0));
+        }
+    },
+    TEMPLATE_CHECKED_EARLY("Only the publisher's node checks that a stored template still exists.") {
+        @Override
+        Simulation.Kind kind() {
+            return TemplateWorkload.KIND;
+        }
+
+        @Override
+        CreateStream creation(CreateStream real) {
+            return Objects.requireNonNull(real.template()).id().isEmpty() ? real : changed(real, real.config(), null);
+        }
+    },
+    DELETED_WITHOUT_CLOSING("A stream that was seen empty is deleted while it still accepts messages.") {
+        @Override
+        Simulation.Kind kind() {
+            return TemplateWorkload.KIND;
+        }
+
+        @Override
+        boolean closesUnusedStreams() {
+            return false;
+        }
+    },
+    PURGED_STREAM_THAT_STAYS("A stream counts as used for good once it has stored a message.") {
+        @Override
+        Simulation.Kind kind() {
+            return TemplateWorkload.KIND;
+        }
+
+        @Override
+        StreamCommand.CloseIfUnused closing(StreamCommand.CloseIfUnused real) {
+            return new StreamCommand.CloseIfUnused(0);
+        }
+    },
     CREATE_ANSWERED_BEFORE_COMMIT("As ACK_BEFORE_COMMIT, seen by those who create and delete.") {
         @Override
         Simulation.Kind kind() {
@@ -342,6 +423,46 @@ enum Defect {
 
     StreamCommandSender post(StreamCommandSender real) {
         return real;
+    }
+
+    /** Whether an unused stream is closed before it is deleted. */
+    boolean closesUnusedStreams() {
+        return true;
+    }
+
+    /** A hook for changing the content with which a stream's own group begins. */
+    void seeded(WriteBatch batch) {}
+
+    /** The command that a leader appends for a proposed one. */
+    @SuppressWarnings("unchecked") // A command is replaced only by one of its own class.
+    <C> C proposed(C command) {
+        if (command instanceof MetaCommand.Deduplicated once && once.command() instanceof CreateStream create) {
+            return (C) once.with(creation(create));
+        }
+        return command instanceof StreamEntry entry && entry.command() instanceof StreamCommand.CloseIfUnused close
+                ? (C) new StreamEntry(entry.stream(), closing(close))
+                : command;
+    }
+
+    CreateStream creation(CreateStream real) {
+        return real;
+    }
+
+    StreamCommand.CloseIfUnused closing(StreamCommand.CloseIfUnused real) {
+        return real;
+    }
+
+    private static CreateStream changed(
+            CreateStream real, StreamConfig config, CreateStream.@Nullable FromTemplate template) {
+        return new CreateStream(
+                real.id(),
+                real.group(),
+                real.peers(),
+                real.account(),
+                config,
+                real.maxStreams(),
+                real.joins(),
+                template);
     }
 
     /** A hook for additional handling of the images that a node receives. */

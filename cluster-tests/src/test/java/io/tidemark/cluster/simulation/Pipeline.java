@@ -9,7 +9,6 @@ import io.tidemark.meta.command.MetaCommand;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
 import io.tidemark.storage.Bytes;
-import io.tidemark.storage.GroupStore;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.ProposerId;
 import io.tidemark.stream.command.StreamCommand;
@@ -18,15 +17,12 @@ import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamReply.MessageOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
+import io.tidemark.stream.model.config.ChainRules;
 import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamOrigins;
 import io.tidemark.stream.model.config.StreamSource;
 import io.tidemark.stream.model.message.MessageBlock;
-import io.tidemark.stream.model.subject.SubjectFilter;
-import io.tidemark.stream.state.read.MessageCursor;
-import io.tidemark.stream.state.read.StreamReader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that pass from stream to stream while nodes fail and the streams are resized. They are published in atomic batches;
  * one stream mirrors them, one has them as a source, and one gets them as dead letters of a consumer that never acks.
+ * All but the mirror are tamper-evident, so each of these paths extends a hash chain.
  */
 final class Pipeline implements ClusterSimulation.Workload {
     static final Simulation.Kind KIND = new ClusterSimulation.Of("pipeline", Fault.LIKELY, Pipeline::new);
@@ -48,15 +45,18 @@ final class Pipeline implements ClusterSimulation.Workload {
     private static final String INBOX = "inbox";
     private static final int BATCH = 3;
     private static final int WINDOW = 8;
+    private static final Map<String, String> CHAINED = Map.of(ChainRules.KEY, "sha256");
     private static final StreamSource FROM = new StreamSource("ORIGIN", 0, 0, "", List.of());
     private static final StreamConfig ORIGIN = SimulatedConfigs.stream("ORIGIN", 3)
+            .withMetadata(CHAINED)
             .withPermissions(new StreamConfig.StreamPermissions(false, false, false, false, false, false, false, true));
     private static final StreamConfig MIRROR =
             SimulatedConfigs.stream("MIRROR", 3, List.of()).withOrigins(new StreamOrigins(FROM, List.of()));
-    private static final StreamConfig SOURCED =
-            SimulatedConfigs.stream("SOURCED", 3).withOrigins(new StreamOrigins(null, List.of(FROM)));
-    private static final StreamConfig DEAD = SimulatedConfigs.stream("DEAD", 3);
-    private static final List<StreamConfig> STREAMS = List.of(ORIGIN, MIRROR, SOURCED, DEAD);
+    private static final StreamConfig SOURCED = SimulatedConfigs.stream("SOURCED", 3)
+            .withMetadata(CHAINED)
+            .withOrigins(new StreamOrigins(null, List.of(FROM)));
+    private static final StreamConfig DEAD = SimulatedConfigs.stream("DEAD", 3).withMetadata(CHAINED);
+    static final List<StreamConfig> STREAMS = List.of(ORIGIN, MIRROR, SOURCED, DEAD);
 
     private final ClusterSimulation simulation;
     private final Timeline timeline;
@@ -195,22 +195,8 @@ final class Pipeline implements ClusterSimulation.Workload {
     }
 
     private List<String> held(StreamConfig config) {
-        StreamAssignment stream = assigned(config);
-        GroupStore store = simulation
-                .invariants
-                .cluster()
-                .leader(stream.group())
-                .map(SimulatedRaft::store)
-                .orElse(null);
-        if (store == null) {
-            return List.of();
-        }
-        List<String> payloads = new ArrayList<>();
-        try (MessageCursor messages = new StreamReader(store, stream.number()).scan(SubjectFilter.ALL, 1)) {
-            while (messages.next()) {
-                payloads.add(messages.message().payload().utf8());
-            }
-        }
-        return payloads;
+        return simulation.invariants.messages(assigned(config)).stream()
+                .map(message -> message.payload().utf8())
+                .toList();
     }
 }

@@ -45,6 +45,13 @@ final class RedSeedsTest {
         assertThat(Pipeline.KIND.run(seed, Defect.NONE).violation()).isNull();
     }
 
+    /** A frame whose response was lost was stored again, in the next stream of its template. */
+    @ParameterizedTest(name = "seed {0}")
+    @CsvSource({"81", "84", "95"})
+    void templatesHold(long seed) {
+        assertThat(TemplateWorkload.KIND.run(seed, Defect.NONE).violation()).isNull();
+    }
+
     @Test
     void aFailedRunIsShrunkToTheFaultsThatItNeeds() {
         Defect defect = Defect.ACK_BEFORE_COMMIT;

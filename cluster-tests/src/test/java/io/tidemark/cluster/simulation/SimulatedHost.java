@@ -100,6 +100,7 @@ final class SimulatedHost implements GroupHost {
         try (StagedRange range = node.memory().stage(id.toString())) {
             long timeNanos = seed.fill(range);
             WriteBatch batch = range.batch();
+            node.defect().seeded(batch);
             batch.put(
                     RaftTables.GROUP_STATE,
                     SimulatedRaft.APPLIED,

@@ -221,7 +221,7 @@ final class SimulatedRaft<C extends Command, R, E> implements Group<C, R> {
 
     @Override
     public CompletableFuture<R> propose(C proposed) {
-        C command = Command.stamped(proposed, FeatureLevels.BUILD.newest());
+        C command = Command.stamped(node.defect().proposed(proposed), FeatureLevels.BUILD.newest());
         if (!leadership().isLeader()) {
             return CompletableFuture.failedFuture(refusal());
         }
