@@ -93,7 +93,7 @@ class TemplateModelTest {
 
     private void createStream(int number, StreamTemplate template, SplittableRandom random) {
         String subject = template.config().subjects().get(0).replace("*", "k" + random.nextInt(4));
-        Name name = new Name(template.account(), template.streamName(subject, any -> false));
+        Name name = new Name(template.account(), template.name() + "_" + subject.substring(subject.indexOf('.') + 1));
         StreamConfig config =
                 StreamTemplate.ownedBy(template.name(), template.config().named(name.name, List.of(subject)));
         MetaCommand.CreateStream command = new MetaCommand.CreateStream(

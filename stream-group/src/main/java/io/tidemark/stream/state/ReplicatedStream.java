@@ -124,7 +124,7 @@ final class ReplicatedStream {
         created.writeConfig(command, batch, effects);
         created.content.consumers.open(batch);
         if (ChainRules.isChained(command.config()) && rules.isAtLeast(ApplyVersion.FORMAT_8)) {
-            ChainHead head = ChainRules.head(command.config()).orElse(ChainHead.START);
+            ChainHead head = ChainHead.of(command.config()).orElse(ChainHead.START);
             created.content.chainHead = head;
             ChainRow.write(batch, stream, head);
         }

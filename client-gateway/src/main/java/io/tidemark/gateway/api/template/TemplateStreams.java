@@ -132,7 +132,8 @@ public final class TemplateStreams implements StreamCreator {
         }
         Predicate<StreamAssignment> isOfSubject =
                 stream -> stream.config().subjects().equals(List.of(subject));
-        String streamName = template.streamName(
+        String streamName = StreamName.of(
+                template,
                 subject,
                 wanted -> image.stream(account, wanted)
                         .filter(isOfSubject.negate())

@@ -2,7 +2,6 @@ package io.tidemark.stream.model.config;
 
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.Rejected;
-import io.tidemark.stream.model.message.ChainHead;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,18 +20,6 @@ public final class ChainRules {
 
     public static boolean isChained(StreamConfig config) {
         return ALGORITHM.equals(config.metadata().get(KEY));
-    }
-
-    /** The config as clients see it. */
-    public static StreamConfig withHead(StreamConfig config, ChainHead head) {
-        Map<String, String> metadata = new TreeMap<>(config.metadata());
-        metadata.put(HEAD_KEY, head.toString());
-        return config.withMetadata(metadata);
-    }
-
-    /** The head in the config's metadata; empty if there is none. */
-    public static Optional<ChainHead> head(StreamConfig config) {
-        return ChainHead.parse(config.metadata().getOrDefault(HEAD_KEY, ""));
     }
 
     /** The metadata to store. Clients send the head back in an update; only a restore takes it over. */

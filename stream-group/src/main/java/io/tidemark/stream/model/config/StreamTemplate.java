@@ -4,11 +4,8 @@ import io.tidemark.stream.model.AssetName;
 import io.tidemark.stream.model.Checked;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.subject.Subject;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.function.Predicate;
 
 /**
  * A stream template: the first message on a subject that it matches creates a stream for that one subject.
@@ -29,7 +26,9 @@ public record StreamTemplate(
     private static final String NO_NAME = "_";
 
     private static final long MIN_THRESHOLD_NANOS = 1_000_000_000L;
-    private static final int HASH_DIGITS = 32;
+
+    /** As long as the hash in a stream's name, for which the template's name must leave room. */
+    private static final String NO_HASH = "00000000000000000000000000000000";
 
     /** Validates and completes a template that a client or the configuration file describes. */
     public static Checked<StreamTemplate> complete(
@@ -61,8 +60,8 @@ public record StreamTemplate(
     private static String problem(String name, StreamConfig raw, long maxStreams, long inactiveThresholdNanos) {
         if (!isUsable(name)) {
             return "template name is required and can not contain '.', '*', '>', '\\', '/'";
-        } else if (AssetName.isTooLong(name + "_" + "0".repeat(HASH_DIGITS))) {
-            return "template name is too long, maximum allowed is " + (AssetName.MAX_SIZE - HASH_DIGITS - 1);
+        } else if (AssetName.isTooLong(name + "_" + NO_HASH)) {
+            return "template name is too long, maximum allowed is " + (AssetName.MAX_SIZE - NO_HASH.length() - 1);
         } else if (!raw.name().isEmpty() && !raw.name().equals(NO_NAME)) {
             return "template config name should be empty";
         } else if (raw.subjects().isEmpty() || !raw.origins().isEmpty()) {
@@ -84,7 +83,7 @@ public record StreamTemplate(
         return subject.overlaps(new Subject("$JS.>")) || subject.overlaps(new Subject("$SYS.>"));
     }
 
-    private static boolean isUsable(String name) {
+    public static boolean isUsable(String name) {
         return AssetName.isValid(name) && !AssetName.hasPathSeparator(name);
     }
 
@@ -106,31 +105,5 @@ public record StreamTemplate(
 
     public boolean isFull(int streams) {
         return maxStreams > 0 && streams >= maxStreams;
-    }
-
-    /**
-     * The name of a subject's stream: the template's name and the tokens that its wildcards matched, joined by {@code
-     * _}. If that is no valid name or is taken, a hash of the subject stands for the tokens.
-     */
-    public String streamName(String subject, Predicate<String> isTaken) {
-        String pattern = config.subjects().stream()
-                .filter(each -> new Subject(each).matches(subject))
-                .findFirst()
-                .orElse(subject);
-        String[] fixed = pattern.split("\\.", -1);
-        String[] tokens = subject.split("\\.", -1);
-        StringBuilder joined = new StringBuilder(name);
-        for (int i = 0; i < tokens.length; i++) {
-            if (!Subject.hasWildcard(pattern) || i >= fixed.length || Subject.hasWildcard(fixed[i])) {
-                joined.append('_').append(tokens[i]);
-            }
-        }
-        String plain = joined.toString();
-        return isUsable(plain) && !AssetName.isTooLong(plain) && !isTaken.test(plain)
-                ? plain
-                : name + "_"
-                        + UUID.nameUUIDFromBytes(subject.getBytes(StandardCharsets.UTF_8))
-                                .toString()
-                                .replace("-", "");
     }
 }

@@ -33,6 +33,6 @@ public final class ChainRow {
     /** The config as clients see it: with the head, if the stream has one. */
     public static StreamConfig shown(Reads reads, int stream, StreamConfig config) {
         ChainHead head = ChainRules.isChained(config) ? read(reads, stream) : null;
-        return head == null ? config : ChainRules.withHead(config, head);
+        return head == null ? config : head.shownIn(config);
     }
 }
