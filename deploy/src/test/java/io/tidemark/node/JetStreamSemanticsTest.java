@@ -388,6 +388,10 @@ class JetStreamSemanticsTest {
             assertThat(client.find("\"gap\"")).contains("\"last_seq\":3", "\"seq\":4");
             client.flush();
             assertThat(shop.request("$JS.API.STREAM.INFO.TILL", "")).contains("\"messages\":2,");
+            assertThat(shop.api("STREAM.MSG.GET.TILL", "{'seq':1}"))
+                    .as("the sender's description isn't stored")
+                    .contains("TILL.a")
+                    .doesNotContain("hdrs");
         }
     }
 

@@ -80,7 +80,7 @@ public final class AppendBatcher {
      * @return false if the publisher should pause: see {@link #whenRoom}
      */
     public boolean append(StreamTarget stream, RouteCache account, Message message) {
-        Bytes headers = message.headers().isEmpty() ? Bytes.EMPTY : NatsHeaders.withoutStatus(message.headers());
+        Bytes headers = message.headers().isEmpty() ? Bytes.EMPTY : NatsHeaders.stored(message.headers());
         return admit(stream, account, new Appended(message.subject(), message.reply(), headers, message.payload(), 0));
     }
 

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class SubjectRouter {
-    private static final String SENDER = "Nats-Request-Info";
+    private static final String SENDER = NatsHeaders.REQUEST_INFO;
 
     private final InterestTable interest;
     private final StreamSubjects streams;

@@ -15,6 +15,9 @@ import java.util.Set;
  * line. Lookups scan the block in place instead of parsing it.
  */
 public final class NatsHeaders {
+    /** Describes the sender of a request from another account. */
+    public static final String REQUEST_INFO = "Nats-Request-Info";
+
     private static final byte[] VERSION = "NATS/1.0".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] LINE_END = {'\r', '\n'};
 
@@ -54,7 +57,13 @@ public final class NatsHeaders {
         return Bytes.utf8(text.append("\r\n").toString());
     }
 
-    /** The block as a stream stores it, without a status; empty if it contained nothing else. */
+    /** A published block as a stream stores it: without a status, and without the description of its sender. */
+    public static Bytes stored(Bytes block) {
+        Bytes plain = withoutStatus(block);
+        return find(plain, REQUEST_INFO).isPresent() ? without(plain, Set.of(REQUEST_INFO)) : plain;
+    }
+
+    /** The block without a status; empty if it contained nothing else. */
     public static Bytes withoutStatus(Bytes block) {
         int second = nextLine(block, 0);
         if (!matches(block, 0, VERSION) || second == VERSION.length + LINE_END.length) {
