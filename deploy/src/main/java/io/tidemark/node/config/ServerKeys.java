@@ -240,7 +240,7 @@ final class ServerKeys {
                         used(
                                 "no_system_account/+no_system/+no_sys_acc",
                                 "false",
-                                "Run without a system account, unless one is named or JetStream is enabled. `$SYS.REQ.USER.INFO` is still answered.",
+                                "Run without a system account, unless one is named or JetStream is enabled. Clients can still ask about their own user and account.",
                                 (draft, value) -> draft.noSystemAccount = value.flag()),
                         used(
                                 "no_header_support",

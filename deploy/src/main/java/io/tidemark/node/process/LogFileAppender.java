@@ -67,6 +67,13 @@ final class LogFileAppender extends AbstractAppender {
         byte[] line = layout.toByteArray(event);
         try {
             synchronized (this) {
+                if (isStopped()) {
+                    // The line was on its way while the log was reopened.
+                    try (OutputStream late = open(file)) {
+                        late.write(line);
+                    }
+                    return;
+                }
                 write(line);
                 if (rotation.sizeLimitBytes() > 0 && writtenBytes > rotation.sizeLimitBytes()) {
                     rotate();
