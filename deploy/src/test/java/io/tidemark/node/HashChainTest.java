@@ -99,7 +99,8 @@ class HashChainTest {
                 "'retention':'interest'",
                 "'allow_rollup_hdrs':true",
                 "'allow_msg_ttl':true",
-                "'max_msgs_per_subject':1")) {
+                "'max_msgs_per_subject':1",
+                "'max_msgs_per_subject':1,'discard':'new','discard_new_per_subject':true")) {
             assertThat(client.api("STREAM.UPDATE.LOG", config("," + setting)))
                     .contains("tidemark.chain can not be combined");
         }
@@ -117,6 +118,24 @@ class HashChainTest {
 
     private static String config(String more) {
         return "{'name':'LOG','subjects':['LOG.>']," + CHAINED + more + "}";
+    }
+
+    @Test
+    void neitherAnInvalidSubjectNorConsumerLimitsMakeVerifyFail() {
+        client.api("STREAM.UPDATE.LOG", config(",'consumer_limits':{'inactive_threshold':30000000000}"));
+        assertThat(client.request("LOG.\u00e4", "")).contains("only subjects in UTF-8");
+        client.request("LOG.\u00c3\u00a4", "");
+        client.request("LOG.a", "");
+
+        assertThat(verify("--stream", "LOG")).startsWith("0: 2 messages");
+    }
+
+    @Test
+    void aFullStreamCountsTheHashesOfANewMessage() {
+        client.api("STREAM.UPDATE.LOG", config(",'discard':'new','max_bytes':400"));
+
+        assertThat(client.request("LOG.a", "")).contains("\"seq\":1");
+        assertThat(client.request("LOG.a", "")).contains("maximum bytes exceeded");
     }
 
     private void publish(String headers) {

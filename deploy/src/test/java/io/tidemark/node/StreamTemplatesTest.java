@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +33,8 @@ class StreamTemplatesTest {
     private static Nodes nodes;
     private static List<Node> cluster;
 
-    private final List<Client> clients = cluster.stream().map(Client::new).toList();
-    private final Client client = clients.get(0);
+    private List<Client> clients;
+    private Client client;
 
     @BeforeAll
     static void start() throws IOException {
@@ -49,6 +50,12 @@ class StreamTemplatesTest {
     @AfterAll
     static void stop() {
         nodes.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        clients = cluster.stream().map(Client::new).toList();
+        client = clients.get(0);
     }
 
     @AfterEach
@@ -120,11 +127,14 @@ class StreamTemplatesTest {
     @Test
     void anUnusedStreamOfAConfiguredTemplateGoesAndTheNextMessageBringsItBack() {
         assertThat(client.request("JOB.kept", "x")).contains("\"stream\":\"JOBS_kept\"");
+        client.request("JOB.copied", "x");
+        client.api("STREAM.CREATE.COPY", "{'name':'COPY','mirror':{'name':'JOBS_copied'}}");
+        client.api("STREAM.PURGE.JOBS_copied", "");
         client.request("JOB.done", "x");
 
         client.api("STREAM.PURGE.JOBS_done", "");
 
-        await().atMost(TIMEOUT).until(() -> streams("JOBS").equals(List.of("JOBS_kept")));
+        await().atMost(TIMEOUT).until(() -> streams("JOBS").equals(List.of("JOBS_copied", "JOBS_kept")));
         assertThat(client.request("JOB.done", "x")).isEqualTo("{\"stream\":\"JOBS_done\",\"seq\":1}");
         assertThat(client.api("STREAM.TEMPLATE.DELETE.JOBS", "")).contains("configuration file");
     }
@@ -143,7 +153,22 @@ class StreamTemplatesTest {
     }
 
     @Test
+    void aStreamStaysWhileItsDuplicateWindowHoldsAnId() {
+        create("IDS", "ids.*", 0);
+        client.send("HPUB ids.a 28 28\r\nNATS/1.0\r\nNats-Msg-Id: 1\r\n\r\n\r\n");
+        assertThat(client.request("ids.a", "x")).contains("\"seq\":2");
+        client.api("STREAM.PURGE.IDS_a", "");
+
+        assertThat(close("IDS_a", 2)).isInstanceOf(StreamReply.Refused.class);
+    }
+
+    @Test
     void invalidTemplatesAreRefused() {
+        assertThat(
+                        client.api(
+                                "STREAM.TEMPLATE.CREATE.T",
+                                "{'name':'T','inactive_threshold':1000000000,'config':{'subjects':['t.*'],'metadata':{'tidemark.chain':'sha256'}}}"))
+                .contains("can not be combined");
         assertThat(client.api("STREAM.TEMPLATE.CREATE.T", "{'name':'U','config':{'subjects':['t.*']}}"))
                 .contains("10073");
         assertThat(client.api("STREAM.TEMPLATE.CREATE.T", "{'name':'T'}")).contains("needs subjects");

@@ -4,6 +4,7 @@ import io.tidemark.gateway.access.key.HubCredentials;
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.JsonObject;
 import io.tidemark.gateway.listener.HubTls;
+import io.tidemark.gateway.wire.WireText;
 import io.tidemark.storage.Bytes;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -101,7 +102,7 @@ final class NatsConnection implements Closeable {
             }
             line.write(next);
         }
-        return line.toString(StandardCharsets.UTF_8).strip();
+        return WireText.of(Bytes.wrap(line.toByteArray())).strip();
     }
 
     private void send(String text) throws IOException {

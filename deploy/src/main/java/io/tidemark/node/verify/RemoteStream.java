@@ -16,13 +16,16 @@ record RemoteStream(NatsConnection connection, String apiPrefix, String name) {
         return ask("STREAM.INFO." + name, "");
     }
 
-    /** Passes the messages up to the sequence to the sink, in order. */
-    void read(long lastSequence, BackupReader.MessageSink sink) throws IOException {
+    /** Passes the messages up to the info's last sequence to the sink, in order. */
+    void read(JsonObject info, BackupReader.MessageSink sink) throws IOException {
+        long lastSequence = info.object("state").number("last_seq", 0);
+        long allowedNanos =
+                info.object("config").object("consumer_limits").number("inactive_threshold", Long.MAX_VALUE);
         Bytes request = Json.object(json -> json.text("stream_name", name)
                 .object(
                         "config",
                         config -> config.text("ack_policy", "none")
-                                .number("inactive_threshold", TimeUnit.MINUTES.toNanos(1))));
+                                .number("inactive_threshold", Math.min(allowedNanos, TimeUnit.MINUTES.toNanos(1)))));
         String consumer =
                 name + "." + ask("CONSUMER.CREATE." + name, request.utf8()).text("name");
         long sequence = 0;

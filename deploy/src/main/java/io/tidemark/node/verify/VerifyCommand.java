@@ -111,9 +111,9 @@ public record VerifyCommand(CommandLine commandLine, PrintStream out) {
                     new RemoteStream(connection, domain == null ? "$JS.API." : "$JS." + domain + ".API.", name);
             JsonObject info = stream.info();
             ChainHead claimed = claimedHead(info);
-            long lastSequence = info.object("state").number("last_seq", 0);
+
             try {
-                stream.read(lastSequence, check::next);
+                stream.read(info, check::next);
                 return check.end(claimed);
             } catch (ChainCheck.BrokenException broken) {
                 long firstSequence = stream.info().object("state").number("first_seq", 0);

@@ -85,7 +85,7 @@ class ChainCheckTest {
         List<ArchivedMessage> chain = new ArrayList<>();
         String previous = ChainLink.NO_HASH;
         for (String body : bodies) {
-            long sequence = chain.size() + 1;
+            long sequence = chain.size() + 1L;
             ChainLink link = ChainLink.after(
                     previous, sequence, 1000 * sequence, Bytes.utf8("s"), Bytes.EMPTY, Bytes.utf8(body));
             chain.add(

@@ -39,7 +39,15 @@ final class AssetRules {
         return image.templates().of(template.account()).size() >= MAX_TEMPLATES
                 ? Optional.of(JetStreamApiError.TEMPLATE_CREATE.with(
                         "an account can have at most " + MAX_TEMPLATES + " templates"))
-                : image.templates().refuse(template);
+                : image.templates().refuse(template).or(() -> refuseLeftStreams(image, template));
+    }
+
+    /** A template that was removed from a configuration file leaves its streams, which a new one must not take over. */
+    private static Optional<Rejected> refuseLeftStreams(MetaImage image, StreamTemplate template) {
+        return image.streams().ofTemplate(template.account(), template.name()).isEmpty()
+                ? Optional.empty()
+                : Optional.of(JetStreamApiError.TEMPLATE_CREATE.with(
+                        "streams of an earlier template with this name still exist"));
     }
 
     /** A stream must not outlive its template by being created while the template is deleted. */

@@ -74,6 +74,7 @@ class TemplateModelTest {
         known.add(template);
         StreamTemplate present = templates.get(Name.of(template));
         boolean isFree = present == null
+                && streamsOf(Name.of(template)).isEmpty()
                 && templates.values().stream()
                         .noneMatch(other -> other.account().equals(template.account())
                                 && other.config().equals(template.config()));

@@ -304,11 +304,11 @@ final class ReplicatedStream {
         return new StreamReply.Done();
     }
 
-    /** A stream also stays while a publisher may repeat the last message, which a new stream would store again. */
+    /** A stream also stays while a publisher may repeat a message, which a new stream would store again. */
     private StreamReply closeIfUnused(Position position, StreamCommand.CloseIfUnused command, WriteBatch batch) {
         Totals totals = content.totals;
-        boolean mayBeRepeated = !totals.lastMessageId.isEmpty()
-                && position.timeNanos() - totals.lastTimeNanos < content.config.duplicateWindowNanos();
+        boolean mayBeRepeated =
+                content.dedup.holdsAny(batch, position.timeNanos(), content.config.duplicateWindowNanos());
         boolean isUnused = totals.messages == 0
                 && totals.lastSequence == command.lastSequence()
                 && content.consumers.count() == 0

@@ -97,7 +97,7 @@ public final class UnusedStreams {
                                     && status.state().messages() == 0
                             ? OptionalLong.of(status.state().lastSequence())
                             : OptionalLong.empty();
-                    return now.isPresent() && now.equals(before)
+                    return now.isPresent() && now.equals(before) && !isCopied(stream)
                             ? closeAndDelete(stream, now.getAsLong()).thenApply(done -> now)
                             : CompletableFuture.completedFuture(now);
                 })
@@ -108,6 +108,17 @@ public final class UnusedStreams {
                             failure.toString());
                     return before;
                 });
+    }
+
+    /**
+     * Mirrors and sources read without a consumer, and a mirror would skip a new stream's first sequences. An origin of
+     * this name in another account counts too, whichever account that is.
+     */
+    private boolean isCopied(StreamAssignment stream) {
+        return images.get().streams().values().stream()
+                .anyMatch(copy -> copy.config().origins().all().stream()
+                        .anyMatch(origin -> origin.name().equals(stream.config().name())
+                                && (origin.external() != null || copy.account().equals(stream.account()))));
     }
 
     private CompletableFuture<Void> closeAndDelete(StreamAssignment stream, long lastSequence) {

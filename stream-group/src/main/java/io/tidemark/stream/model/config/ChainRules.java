@@ -45,10 +45,7 @@ public final class ChainRules {
                 .or(() -> cannotUse(filled.features().allowSchedules(), "message schedules"))
                 .or(() -> cannotUse(filled.permissions().allowMessageTtl(), "message TTLs"))
                 .or(() -> cannotUse(filled.permissions().allowRollup(), "roll-ups"))
-                .or(() -> cannotUse(
-                        filled.limits().maxMessagesPerSubject() > 0
-                                && !filled.limits().discardNewPerSubject(),
-                        "max_msgs_per_subject, except with discard_new_per_subject"));
+                .or(() -> cannotUse(filled.limits().maxMessagesPerSubject() > 0, "max_msgs_per_subject"));
     }
 
     /** An older build would store the messages without their hashes. */

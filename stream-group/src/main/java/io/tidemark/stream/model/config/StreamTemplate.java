@@ -71,6 +71,9 @@ public record StreamTemplate(
                 .map(Subject::new)
                 .anyMatch(StreamTemplate::isReserved)) {
             return "template subjects can not overlap with $JS.> or $SYS.>";
+        } else if (inactiveThresholdNanos != 0 && ChainRules.isChained(raw)) {
+            return "inactive_threshold can not be combined with " + ChainRules.KEY
+                    + ": a new stream would start a new chain";
         } else if (maxStreams < 0) {
             return "max_streams can not be negative";
         }

@@ -49,6 +49,19 @@ public record ChainLink(Bytes covered, String previous, String hash) {
                 covered, previous, new ChainLink(covered, previous, "").compute(sequence, timeNanos, subject, body));
     }
 
+    /** The size of a well-formed or empty header block after it has got its link. */
+    public static int sizeWith(int headerSize) {
+        return Math.max(NO_HEADERS.size(), headerSize - END.length()) + SIZE;
+    }
+
+    /**
+     * False if the subject had invalid UTF-8. Such bytes are stored as private-use characters and delivered as they came,
+     * so a reader would compute another hash.
+     */
+    public static boolean canCover(Bytes subject) {
+        return subject.utf8().chars().allMatch(c -> c < 0xf780 || c > 0xf7ff);
+    }
+
     /** The link in a stored message's headers; null if there is none. */
     public static @Nullable ChainLink of(Bytes headers) {
         int at = headers.size() - SIZE;

@@ -95,6 +95,10 @@ public final class PublishValidator {
                 && !HeaderBlock.isTerminated(walk.headers())) {
             return refused(index, JetStreamApiError.SCHEDULE_PATTERN_INVALID);
         }
+        if (content.chainHead != null && !ChainLink.canCover(subject.subject)) {
+            return new MessageOutcome.NotStored(
+                    index, JetStreamApiError.STORE_FAILED.with("a tamper-evident stream takes only subjects in UTF-8"));
+        }
         boolean lacksIncrement = config.features().allowCounter() && headers.counter == null;
         if (headers.counter != null || lacksIncrement && !content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
             Rejected refusal = validateCounter(walk, subject, headers);
@@ -151,8 +155,10 @@ public final class PublishValidator {
                 || content.isRemoving && !content.appliesAtLeast(ApplyVersion.FORMAT_6)) {
             return null;
         }
-        long size =
-                Limits.messageBytes(config.storage(), subject.subject.size(), walk.headerSize(), walk.payloadSize());
+        int headerSize = content.chainHead == null || config.isBeingRestored()
+                ? walk.headerSize()
+                : ChainLink.sizeWith(walk.headerSize());
+        long size = Limits.messageBytes(config.storage(), subject.subject.size(), headerSize, walk.payloadSize());
         long onSubject = subject.count();
         if (config.limits().discardNewPerSubject()) {
             onSubject = headers.rollup != null ? 0 : overlay.countForLimit(subject);

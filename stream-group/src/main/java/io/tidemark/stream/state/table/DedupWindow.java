@@ -61,6 +61,15 @@ public final class DedupWindow {
         return 0;
     }
 
+    /** Whether any ID was stored within the window. */
+    public boolean holdsAny(Reads reads, long nowNanos, long windowNanos) {
+        Bytes from = orderKey(Math.max(0, nowNanos - windowNanos + 1), 0);
+        try (Cursor cursor =
+                reads.scan(DEDUP_ORDER, from, StreamTables.prefix(stream).prefixEnd())) {
+            return cursor.next();
+        }
+    }
+
     /** Called before remembering an ID that may still have a row. */
     public void notePossibleReuse(long nowNanos) {
         reusedAtNanos = nowNanos;
