@@ -44,7 +44,12 @@ class JetStreamSemanticsTest {
                   }
                   GUEST { users: [{ user: guest, password: guest }], imports: [{ service: { account: SHOP, subject: "$JS.API.INFO" } }] }
               APP {
-                jetstream: enabled, users: [{ user: app, password: "" }]
+                jetstream: enabled, mappings: { old: secret }
+                users: [
+                  { user: app, password: "" }
+                  { user: careful, password: careful, permissions: { publish: { allow: ["$JS.API.>", old], deny: [secret] } } }
+                  { user: reader, password: reader, permissions: { publish: { deny: ["$JS.API.STREAM.DELETE.>", "$KV.>"] } } }
+                ]
                 imports: [
                   { service: { account: SHOP, subject: "$JS.API.*.*.X.Y" }, to: "ask.$2.$1" }
                   { service: { account: SHOP, subject: "$JS.API.CONSUMER.INFO.OWN.c" } }
@@ -431,6 +436,20 @@ class JetStreamSemanticsTest {
 
         assertThat(client.find("\"stream\"")).contains("10060");
         assertThat(client.request("COUNT.a", "")).contains("10169");
+    }
+
+    @Test
+    void publishPermissionsHoldThroughTheDomainAndThroughMappings() {
+        try (Client reader = new Client(node, "reader");
+                Client careful = new Client(node, "careful")) {
+            for (String subject : List.of("$JS.hub.API.STREAM.DELETE.S", "$JS.hub.API.$KV.B.k")) {
+                reader.publish(subject, "");
+                assertThat(reader.find("-ERR")).contains("Permissions Violation");
+            }
+            assertThat(careful.request("$JS.hub.API.STREAM.NAMES", "")).contains("stream_names_response");
+            careful.publish("old", "");
+            assertThat(careful.find("-ERR")).contains("Permissions Violation");
+        }
     }
 
     /** Pulls one message from the consumer {@code c}, and returns its ack subject. */

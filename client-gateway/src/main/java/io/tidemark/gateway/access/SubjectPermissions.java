@@ -35,7 +35,12 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
 
     /** True if publishing to the literal subject is allowed. */
     public boolean permitsPublish(String subject) {
-        return (allow == null || anyMatches(allow, subject)) && !anyMatches(deny, subject);
+        return (allow == null || anyMatches(allow, subject)) && !deniesPublish(subject);
+    }
+
+    /** True if the deny list matches the literal subject. */
+    public boolean deniesPublish(String subject) {
+        return anyMatches(deny, subject);
     }
 
     /** True if publishing is allowed to every subject that the given one matches. The given subject must be valid. */

@@ -61,7 +61,10 @@ final class SessionPublisher implements Publisher {
     void publish(ClientOp.Publish publish) {
         String subject = publish.subject();
         String reply = publish.reply();
-        if (isReservedSubject(subject) || !client.mayPublish(subject)) {
+        RouteCache cache = client.routes();
+        String qualified = client.inDefaultDomain(subject);
+        String mapped = router.mapped(cache, qualified);
+        if (isReservedSubject(subject) || !mayPublish(subject, qualified, router.asServed(mapped))) {
             writer.error(
                     "Permissions Violation for Publish to " + ProtocolWriter.quoted(subject),
                     "Publish Violation - Subject " + ProtocolWriter.quoted(subject));
@@ -77,9 +80,7 @@ final class SessionPublisher implements Publisher {
             writer.error("Invalid Publish Subject");
         }
         writer.ok();
-        RouteCache cache = client.routes();
-        Message message = new Message(
-                router.mapped(cache, client.inDefaultDomain(subject)), reply, publish.headers(), publish.payload());
+        Message message = new Message(mapped, reply, publish.headers(), publish.payload());
         trace = message.headers().isEmpty() ? null : MessageTrace.of(message, cache.account(), receiver.connection());
         if (trace != null && !client.mayPublish(trace.destination())) {
             writer.error("Permissions Violation for Publish to " + ProtocolWriter.quoted(trace.destination()));
@@ -88,6 +89,16 @@ final class SessionPublisher implements Publisher {
         if (!router.publish(cache, message, this) && !reply.isEmpty()) {
             noResponders(subject, reply, cache);
         }
+    }
+
+    /** Domains and mappings give a message several subjects. One must be allowed, and none may be denied. */
+    private boolean mayPublish(String published, String qualified, String served) {
+        if (published.equals(qualified) && published.equals(served)) {
+            return client.mayPublish(published);
+        }
+        List<String> subjects = List.of(published, qualified, served);
+        return subjects.stream().noneMatch(Objects.requireNonNull(client.user()).publish()::deniesPublish)
+                && subjects.stream().anyMatch(client::mayPublish);
     }
 
     private static boolean isReservedSubject(String subject) {

@@ -318,12 +318,19 @@ public final class SubjectRouter {
         return mappings.isEmpty() ? subject : mappings.map(subject, random);
     }
 
+    /** The subject without this node's JetStream domain, as the API serves it. */
+    public String asServed(String subject) {
+        return !domainPrefix.isEmpty() && subject.startsWith(domainPrefix)
+                ? "$JS.API." + subject.substring(domainPrefix.length())
+                : subject;
+    }
+
     private String withoutDomain(RouteCache cache, String published) {
         String rest = published.substring(domainPrefix.length());
         if (rest.startsWith("$")) {
             return rest;
         }
-        String plain = "$JS.API." + rest;
+        String plain = asServed(published);
         return !isImportedService(cache, published) && isImportedService(cache, plain) ? plain : published;
     }
 
