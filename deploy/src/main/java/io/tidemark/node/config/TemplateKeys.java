@@ -13,6 +13,7 @@ import io.tidemark.stream.model.config.ServerLimits;
 import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -73,13 +74,16 @@ final class TemplateKeys {
     private static void write(Json json, Cell map) {
         for (ConfigValue.Entry entry : map.map().entries().values()) {
             Cell cell = new Cell(entry.place(), entry.key(), entry.value(), map.problems());
-            String key = entry.key();
+            boolean isMetadata = map.key().equalsIgnoreCase("metadata");
+            String key = isMetadata ? entry.key() : entry.key().toLowerCase(Locale.ROOT);
             if (cell.value() instanceof ConfigValue.MapValue) {
                 json.object(key, inner -> write(inner, cell));
-            } else if (map.key().equals("metadata")) {
+            } else if (isMetadata) {
                 json.text(key, cell.word());
             } else if (DURATIONS.contains(key)) {
-                json.number(key, AuthorizationKeys.seconds(cell).toNanos());
+                // As written, because the grammar reads 30m as thirty million.
+                Cell written = new Cell(entry.place(), key, new ConfigValue.TextValue(cell.word()), map.problems());
+                json.number(key, written.duration().toNanos());
             } else if (cell.value() instanceof ConfigValue.ListValue || key.equals("subjects")) {
                 json.texts(key, cell.list().stream().map(Cell::word).toList());
             } else if (cell.value() instanceof ConfigValue.NumberValue) {
