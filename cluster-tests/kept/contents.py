@@ -42,6 +42,7 @@ def fill(client, replicas):
     unfinished(client, stream, consumer)
     copies(client, stream)
     scaled(client, stream, consumer, replicas)
+    extensions(client, stream, replicas)
 
 
 def messages(client, stream, consumer):
@@ -243,7 +244,23 @@ def scaled(client, stream, consumer, replicas):
     client.store("solo.4", "4 of solo 4")
 
 
+def extensions(client, stream, replicas):
+    """A template with a stream, a hash chain, a message of several log entries, and a cancelled schedule."""
+    client.api("STREAM.TEMPLATE.CREATE.CLIENTS", {"name": "CLIENTS", "max_streams": 2, "inactive_threshold": YEARS,
+                                                  "config": {"subjects": ["client.*"], "num_replicas": replicas}})
+    client.store("client.acme", "hello")
+    stream("AUDIT", ["audit"], metadata={"tidemark.chain": "sha256"}, max_msgs=3)
+    for i in range(5):
+        client.store("audit", f"entry {i}")
+    stream("LARGE", ["large"])
+    client.store("large", "0123456789" * 300_000)
+    client.store("plans.later", "called off")
+
+
 USES = [
+    {"publish": "client.acme", "payload": "again", "gives": {"stream": "CLIENTS_acme", "seq": 2}},
+    {"publish": "client.zeta", "payload": "new", "gives": {"stream": "CLIENTS_zeta", "seq": 1}},
+    {"publish": "audit", "payload": "entry 5", "gives": {"seq": 6}},
     {"publish": "many.0.1", "payload": "12 of 0", "gives": {"seq": 13}},
     {"publish": "many.3.1", "payload": "12 of 3", "gives": {"seq": 13}},
     {"next": "MANY1", "of": "in-order", "gives": "2 of 1"},
