@@ -261,15 +261,15 @@ public final class PatchedDivision extends RaftServerImpl {
                             .build());
         }
         super.changeToLeader();
-        removeAppendersOfFormerMembers();
+        // A member that is closing does not become the leader.
+        getRole().getLeaderState().ifPresent(this::removeAppendersOfFormerMembers);
     }
 
     /**
      * A new leader completes a pending removal with its first entry, but keeps the removed member's appender. Adding
      * the member again would fail, and so would every later membership change.
      */
-    private void removeAppendersOfFormerMembers() {
-        LeaderStateImpl leader = getRole().getLeaderStateNonNull();
+    private void removeAppendersOfFormerMembers(LeaderStateImpl leader) {
         leader.getLogAppenders()
                 .filter(appender -> !getRaftConf()
                         .containsInConf(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
