@@ -64,7 +64,7 @@ public final class Gateway implements AutoCloseable {
         this.sessions = new Sessions(info(config));
         this.listener =
                 new ConnectionAcceptor(config.eventLoops(), config.settings(), router, sessions, events, memory);
-        this.outbox = new SubjectOutbox(router);
+        this.outbox = new SubjectOutbox(router, memory);
         router.streams(listener::intoStreams);
         router.domain(config.domain());
         router.relayed(listener::relayed);

@@ -93,6 +93,24 @@ class FullMemoryTest {
     }
 
     @Test
+    void aLargeMessageWaitsUntilAClientThatStoppedWithinAnotherIsClosed() throws IOException {
+        gateway.allowPayload(2_000_000);
+        RawClient waiting = gateway.client();
+        gateway.client().send("PUB a 2000000\r\n");
+        await("the memory is reserved")
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> !memory.largeInputs().isUnused());
+
+        waiting.send("PUB a 2000000\r\n" + "x".repeat(2_000_000) + "\r\n");
+
+        assertThat(waiting.barrier()).isEmpty();
+        assertThat(memory.largeInputs().isUnused()).isTrue();
+        await("the stopped client is closed")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> gateway.get().sessions().count() == 1);
+    }
+
+    @Test
     void noClientIsClosedForMemoryHeldByLinks() throws IOException {
         RawClient client = gateway.client();
         client.send("SUB a 1\r\n");

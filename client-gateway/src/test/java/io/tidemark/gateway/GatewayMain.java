@@ -32,11 +32,11 @@ final class GatewayMain {
     }
 
     /** The default limits, but with a longer timeout for logging in. */
-    private static SessionLimits limits() {
+    private static SessionLimits limits(long maxPayload) {
         SessionLimits limits = SessionLimits.DEFAULT;
         return new SessionLimits(
                 limits.maxControlLine(),
-                limits.maxPayload(),
+                maxPayload,
                 limits.maxPendingBytes(),
                 limits.maxConnections(),
                 limits.maxSubscriptions(),
@@ -47,7 +47,11 @@ final class GatewayMain {
     }
 
     static SessionSettings settings(AuthConfig auth) {
-        return new SessionSettings(limits(), new ConfigAuthenticator(auth, new PasswordChecks()));
+        return settings(auth, SessionLimits.DEFAULT.maxPayload());
+    }
+
+    private static SessionSettings settings(AuthConfig auth, long maxPayload) {
+        return new SessionSettings(limits(maxPayload), new ConfigAuthenticator(auth, new PasswordChecks()));
     }
 
     static GatewayConfig config(int port, AuthConfig auth) {
@@ -55,6 +59,10 @@ final class GatewayMain {
     }
 
     static GatewayConfig config(ListenerConfig listener, AuthConfig auth) {
+        return config(listener, auth, SessionLimits.DEFAULT.maxPayload());
+    }
+
+    static GatewayConfig config(ListenerConfig listener, AuthConfig auth, long maxPayload) {
         return new GatewayConfig(
                 List.of(new GatewayConfig.ListenerSpec(listener, "")),
                 GatewayConfig.DEFAULT_EVENT_LOOPS,
@@ -63,6 +71,6 @@ final class GatewayMain {
                 "",
                 "",
                 false,
-                settings(auth));
+                settings(auth, maxPayload));
     }
 }

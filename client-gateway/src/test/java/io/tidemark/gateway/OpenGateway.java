@@ -46,6 +46,11 @@ final class OpenGateway implements AfterEachCallback {
         restart(GatewayMain.config(listener, auth));
     }
 
+    /** Replaces the gateway with one that has this {@code max_payload}. */
+    void allowPayload(long bytes) {
+        restart(GatewayMain.config(ListenerConfig.plain("127.0.0.1", -1), AuthConfig.OPEN, bytes));
+    }
+
     private void restart(GatewayConfig config) {
         gateway.close();
         gateway = open(config);

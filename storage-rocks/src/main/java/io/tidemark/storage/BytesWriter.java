@@ -9,6 +9,9 @@ import java.util.Objects;
  * thread-safe.
  */
 public final class BytesWriter {
+    private static final int LARGE_BYTES = 2 << 20;
+    private static final int SPARE_BYTES = 64 << 10;
+
     private byte[] array;
     private int size;
 
@@ -129,7 +132,9 @@ public final class BytesWriter {
 
     private void room(int more) {
         if (size + more > array.length) {
-            array = Arrays.copyOf(array, Math.max(array.length * 2, size + more));
+            // A few bytes after a large message must not double the array.
+            int spare = more > LARGE_BYTES ? SPARE_BYTES : 0;
+            array = Arrays.copyOf(array, Math.max(array.length * 2, size + more + spare));
         }
     }
 }

@@ -7,7 +7,6 @@ import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect;
 import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
-import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.leader.StepDownReason;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.context.BlockCache;
@@ -16,7 +15,6 @@ import io.tidemark.stream.leader.desired.DesiredStream;
 import io.tidemark.stream.leader.sourcing.SourceReader;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamSource;
-import io.tidemark.stream.port.SourceStreams;
 import io.tidemark.stream.state.Proposals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -210,25 +208,7 @@ final class HostedStream {
     }
 
     private SourceReader.Origin open(String account, StreamConfig copy, StreamSource source) {
-        SourceStreams.Origin origin = runtime.origins().open(account, copy, source);
-        return new SourceReader.Origin() {
-            @Override
-            public void read(
-                    MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then) {
-                origin.read(selector).whenComplete((page, failure) -> {
-                    if (failure == null) {
-                        pages.hand(page, runner, then);
-                    } else {
-                        runner.execute(() -> then.accept(null, cause(failure)));
-                    }
-                });
-            }
-
-            @Override
-            public void close() {
-                origin.close();
-            }
-        };
+        return new BudgetedOrigin(runtime.origins().open(account, copy, source), pages, runner);
     }
 
     private static @Nullable Throwable cause(@Nullable Throwable failure) {

@@ -1,6 +1,7 @@
 package io.tidemark.stream;
 
 import io.tidemark.raft.Group;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.raft.UnavailableException.Reason;
@@ -19,6 +20,7 @@ import io.tidemark.stream.command.StreamRequest.ReadMessages;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.leader.StreamLeader;
 import io.tidemark.stream.leader.context.BlockCache;
+import io.tidemark.stream.leader.context.LargeRead;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.config.StreamConfig;
@@ -54,12 +56,15 @@ final class LeaderRequests {
     private final BlockCache blocks;
     private final StoreUsage usage;
     private final IntPredicate isHosted;
+    private final LargeProposals largeProposals;
+    private final LargeBudget largeReads = LargeBudget.ofMessages(1);
 
     LeaderRequests(GroupRuntime runtime, BlockCache blocks, StoreUsage usage, IntPredicate isHosted) {
         this.runtime = runtime;
         this.blocks = blocks;
         this.usage = usage;
         this.isHosted = isHosted;
+        largeProposals = new LargeProposals(runtime.pool());
     }
 
     /** Responds with {@link StreamResponse.NotNow} if this node isn't the leader. */
@@ -95,19 +100,19 @@ final class LeaderRequests {
 
     private CompletableFuture<StreamResponse> propose(
             Group<StreamEntry, StreamReply> group, int stream, StreamCommand command) {
-        return group.propose(Proposals.entry(stream, command, runtime.epochNanos()))
-                .thenApply(reply -> {
-                    if (reply instanceof StreamReply.Left) {
-                        return new StreamResponse.NotNow(
-                                Reason.NOT_HOSTED, "stream " + stream + " has left this group", null);
-                    }
-                    // The caller treats "unknown" as final, but a new stream reaches its log slightly later than its
-                    // nodes.
-                    return reply instanceof StreamReply.UnknownStream && isHosted.test(stream)
-                            ? new StreamResponse.NotNow(
-                                    Reason.NOT_HOSTED, "stream " + stream + " isn't configured yet", null)
-                            : new StreamResponse.Replied(reply);
-                });
+        StreamEntry entry = Proposals.entry(stream, command, runtime.epochNanos());
+        CompletableFuture<StreamReply> applied =
+                entry.isLarge() ? largeProposals.propose(entry, group::propose) : group.propose(entry);
+        return applied.thenApply(reply -> {
+            if (reply instanceof StreamReply.Left) {
+                return new StreamResponse.NotNow(Reason.NOT_HOSTED, "stream " + stream + " has left this group", null);
+            }
+            // The caller treats "unknown" as final, but a new stream reaches its log slightly later than its
+            // nodes.
+            return reply instanceof StreamReply.UnknownStream && isHosted.test(stream)
+                    ? new StreamResponse.NotNow(Reason.NOT_HOSTED, "stream " + stream + " isn't configured yet", null)
+                    : new StreamResponse.Replied(reply);
+        });
     }
 
     private CompletableFuture<StreamResponse> ask(
@@ -224,23 +229,28 @@ final class LeaderRequests {
     private CompletableFuture<StreamResponse> read(
             HostedGroup hosted, Group<StreamEntry, StreamReply> group, ReadMessages read) {
         boolean retainsByInterest = hosted.mayRetainByInterest(read.stream());
+        LargeRead large = new LargeRead(largeReads, runtime.outbox());
         Function<Reads, StreamReader> reader =
                 reads -> StreamReader.forClients(reads, read.stream(), blocks, retainsByInterest);
         AtomicReference<@Nullable StreamResponse> early = new AtomicReference<>();
-        return group.read(view -> early.set(inMemory(view, reader, read))).thenCompose(view -> {
-            StreamResponse found = early.get();
-            if (found != null) {
-                view.close();
-                return CompletableFuture.completedFuture(found);
-            }
-            return CompletableFuture.supplyAsync(
-                    () -> reading(read.stream(), all -> messages(reader.apply(all), read))
-                            .apply(view),
-                    runtime.pool());
-        });
+        CompletableFuture<StreamResponse> response = group.read(view -> early.set(inMemory(view, reader, read)))
+                .thenCompose(view -> {
+                    StreamResponse found = early.get();
+                    if (found != null) {
+                        view.close();
+                        return CompletableFuture.completedFuture(found);
+                    }
+                    return CompletableFuture.supplyAsync(
+                            () -> reading(
+                                            read.stream(),
+                                            all -> large.admit(messages(reader.apply(large.guarded(all)), read)))
+                                    .apply(view),
+                            runtime.pool());
+                });
+        return large.releasedAfter(response);
     }
 
-    /** Reads a key's value if that needs no disk access and no scan; otherwise returns null. */
+    /** Reads a key's value if it is small and needs no disk access and no scan; otherwise returns null. */
     private static @Nullable StreamResponse inMemory(
             View view, Function<Reads, StreamReader> readerOf, ReadMessages read) {
         MessageSelector selector = read.selector();
@@ -254,13 +264,14 @@ final class LeaderRequests {
             Reads inMemory = view.inMemory();
             checkPresent(inMemory, read.stream());
             StreamReader reader = readerOf.apply(inMemory);
-            return reader.hidesSome() ? null : messages(reader, read);
+            StreamResponse.Messages found = reader.hidesSome() ? null : messages(reader, read);
+            return found == null || found.largeBytes() > 0 ? null : found;
         } catch (NotInMemoryException e) {
             return null;
         }
     }
 
-    private static StreamResponse messages(StreamReader reader, ReadMessages read) {
+    private static StreamResponse.Messages messages(StreamReader reader, ReadMessages read) {
         if (read.selector().kind() != MessageSelector.Kind.LAST && reader.awaitsRepair()) {
             throw new UnavailableException(Reason.NOT_HOSTED, "stream " + read.stream() + " is being repaired");
         }

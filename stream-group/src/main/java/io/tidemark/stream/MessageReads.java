@@ -1,5 +1,6 @@
 package io.tidemark.stream;
 
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse.Messages;
 import io.tidemark.stream.model.message.StoredMessage;
@@ -82,7 +83,9 @@ final class MessageReads {
     }
 
     private static boolean fits(long bytes, StoredMessage next) {
-        return bytes == 0 || bytes + bytesOf(next) <= MAX_RESPONSE_BYTES;
+        long total = bytes + bytesOf(next);
+        boolean fitsHeap = next.payload().size() <= LargeBudget.LARGE_BYTES || total <= LargeBudget.maxMessageBytes();
+        return bytes == 0 || total <= MAX_RESPONSE_BYTES && fitsHeap;
     }
 
     private boolean hasRoom(long bytes) {

@@ -1,5 +1,6 @@
 package io.tidemark.stream;
 
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.stream.port.SourceStreams;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -12,10 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourcePageBudget {
     private final long maxBytes;
+    private final LargeBudget large;
     private long bytes;
 
     SourcePageBudget(long maxBytes) {
         this.maxBytes = maxBytes;
+        large = new LargeBudget(maxBytes / 2);
+    }
+
+    /** The budget for pages with large messages, from their arrival until they are stored. */
+    LargeBudget large() {
+        return large;
     }
 
     /**

@@ -12,6 +12,7 @@ final class QueueOutbox implements Outbox {
     private static final long TIMEOUT_SECONDS = 60;
 
     private final BlockingQueue<String> sent = new LinkedBlockingQueue<>();
+    volatile boolean hasRoomForLarge = true;
 
     /** How many haven't been taken by {@link #next}. */
     int count() {
@@ -48,5 +49,10 @@ final class QueueOutbox implements Outbox {
     @Override
     public AutoCloseable watch(String account, String subject, Runnable onChange) {
         return () -> {};
+    }
+
+    @Override
+    public boolean hasRoomForLarge() {
+        return hasRoomForLarge;
     }
 }

@@ -381,6 +381,31 @@ final class StreamGroupsTest {
         assertThat(timer.getQueue()).noneSatisfy(StreamGroupsTest::isPending);
     }
 
+    @Test
+    void aLargeMessageIsNeitherReadNorDeliveredUntilThereIsMemory() throws Exception {
+        groups.limits(StoreLimits.UNLIMITED);
+        ask(new StreamRequest.DescribeConsumers(STREAM, 5, List.of()));
+        submit("s.small");
+        operate(
+                2,
+                new FrameOperation.Append(new MessageBlock.Builder(0)
+                        .add(Bytes.utf8("s.large"), Bytes.EMPTY, Bytes.wrap(new byte[3 << 20]))
+                        .build()));
+        outbox.hasRoomForLarge = false;
+
+        ask(new StreamRequest.Pull(
+                STREAM, "c", "inbox", new PullSpec(2, 0, false, 0, 0, StreamRequest.PriorityFields.NONE, "")));
+        assertThat(outbox.next()).startsWith("inbox s.small");
+        assertThat(ask(read(MessageSelector.Kind.LAST, 0, "s.small"))).isInstanceOf(StreamResponse.Messages.class);
+        assertThat(ask(read(MessageSelector.Kind.LAST, 0, "s.large")).getClass())
+                .isEqualTo(StreamResponse.NotNow.class);
+        assertThat(outbox.count()).isZero();
+
+        outbox.hasRoomForLarge = true;
+        assertThat(outbox.next()).startsWith("inbox s.large");
+        assertThat(ask(read(MessageSelector.Kind.LAST, 0, "s.large"))).isInstanceOf(StreamResponse.Messages.class);
+    }
+
     private static void isPending(Runnable task) {
         assertThat(((Future<?>) task).isCancelled()).isFalse();
     }

@@ -19,6 +19,7 @@ import io.tidemark.gateway.json.api.StreamConfigJson;
 import io.tidemark.gateway.json.api.StreamInfoJson;
 import io.tidemark.gateway.wire.RandomName;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.runtime.DaemonThreads;
 import io.tidemark.stream.command.StreamResponse;
@@ -61,6 +62,7 @@ final class BackupApi {
     private final Map<String, InProgress<RestoreJob>> restores = new ConcurrentHashMap<>();
     private final ExecutorService threads = threads();
     private final Uploads uploads;
+    private final LargeBudget largePages = LargeBudget.ofMessages(2);
 
     private record InProgress<J>(String account, J job) {}
 
@@ -145,7 +147,8 @@ final class BackupApi {
             ApiCall call, BackupJson.SnapshotRequest request, StreamAssignment stream, StreamStatus status) {
         String id = RandomName.of(ID_LENGTH);
         String ackPrefix = SNAPSHOT_ACK + call.streamName() + "." + id + ".";
-        SnapshotJob job = new SnapshotJob(services, advisories, call.request(), request, stream, status, ackPrefix);
+        SnapshotJob job =
+                new SnapshotJob(services, advisories, call.request(), request, stream, status, ackPrefix, largePages);
         if (!claim(snapshots, call.account(), id, job)) {
             return call.failure(JetStreamApiError.SNAPSHOT_FAILED.with("too many snapshots in progress"));
         }

@@ -10,7 +10,6 @@ import io.tidemark.storage.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +115,12 @@ public final class Json {
 
     /** Writes the value in base 64. */
     public Json bytesIfAny(String name, Bytes value) {
-        return value.isEmpty() ? this : text(name, Base64.getEncoder().encodeToString(value.toArray()));
+        return value.isEmpty()
+                ? this
+                : write(() -> {
+                    out.writeFieldName(name);
+                    out.writeBinary(value.array(), value.offset(), value.size());
+                });
     }
 
     public Json nullField(String name) {

@@ -1,5 +1,6 @@
 package io.tidemark.gateway.memory;
 
+import io.tidemark.raft.LargeBudget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -12,6 +13,7 @@ public final class HeapBudget {
     private static final int PERCENT_FOR_FRAMES = 40;
     private static final int PERCENT_FOR_SUBSCRIPTIONS = 40;
     private static final int PERCENT_FOR_LINKS = 25;
+    private static final int PERCENT_FOR_LARGE_INPUTS = 11;
 
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
@@ -21,10 +23,12 @@ public final class HeapBudget {
     private final Share frames;
     private final Share subscriptions;
     private final Share links;
+    private final LargeBudget largeInputs;
     private volatile Runnable makeRoom = () -> {};
 
     public HeapBudget(long maxBytes) {
         this.maxBytes = maxBytes;
+        this.largeInputs = new LargeBudget(maxBytes / 100 * PERCENT_FOR_LARGE_INPUTS);
         this.outputs = new Share(maxBytes);
         this.inputs = new Share(maxBytes);
         this.payloads = new SharedArrays(outputs);
@@ -58,6 +62,16 @@ public final class HeapBudget {
     /** Partly received messages. */
     public Share inputs() {
         return inputs;
+    }
+
+    /** Messages above 1 MB, from their control line until their streams have answered. */
+    public LargeBudget largeInputs() {
+        return largeInputs;
+    }
+
+    /** False while so much waits for clients or for other nodes that streams should send no large message. */
+    public boolean hasRoomForLargeOutput() {
+        return outputs.heldBytes() < outputs.max / 4 && links.heldBytes() < links.max / 5;
     }
 
     /** The large payloads among the {@link #outputs}. */

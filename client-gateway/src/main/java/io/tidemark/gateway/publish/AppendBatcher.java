@@ -23,12 +23,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Batches one event loop's messages for streams into frames. {@link #flush} sends the messages from a burst of reads;
  * while a stream has enough frames in flight, its open frame keeps filling. Owned by the loop.
  */
 public final class AppendBatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(AppendBatcher.class);
     private static final int MAX_ATTEMPTS = 3;
 
     /** The state machine also rejects larger headers, but only after reading them. */
@@ -151,7 +154,7 @@ public final class AppendBatcher {
     private boolean append(StreamTarget stream, RouteCache account, Appended message) {
         int size = message.headers().size() + message.payload().size();
         boolean isLarge = size > LargeMessages.LARGE_BYTES;
-        Rejected tooLarge = isLarge ? LargeMessages.refusal(size, router.featureLevel(), memory) : null;
+        Rejected tooLarge = isLarge ? LargeMessages.refusal(size, router.featureLevel()) : null;
         if (tooLarge != null) {
             reject(stream, account, message, tooLarge);
             return true;
@@ -180,6 +183,12 @@ public final class AppendBatcher {
     private void reject(StreamTarget stream, RouteCache account, Appended message, Rejected reason) {
         if (!message.reply().isEmpty() && !stream.noAck()) {
             acks.rejected(account, message.reply(), stream, reason);
+        } else if (message.payload().size() > LargeMessages.LARGE_BYTES) {
+            LOG.warn(
+                    "large message is not stored stream={} bytes={} cause={}",
+                    stream.name(),
+                    message.payload().size(),
+                    reason.description());
         }
     }
 

@@ -37,6 +37,9 @@ final class AwaitedStreams {
     private final List<Runnable> paused = new ArrayList<>();
     private long bytes;
 
+    /** The part of {@link #bytes} in large messages, which have their own budget. */
+    private long largeBytes;
+
     /** Takes the messages that have waited. */
     interface Outlet {
         /** {@code refusal} is null if the message should be routed again. */
@@ -62,7 +65,7 @@ final class AwaitedStreams {
     }
 
     boolean hasRoom() {
-        return bytes < MAX_BYTES && !memory.isFull();
+        return bytes - largeBytes < MAX_BYTES && !memory.isFull();
     }
 
     /** True if publishers should wait for {@link #whenRoom}. */
@@ -86,6 +89,7 @@ final class AwaitedStreams {
 
     private Line line(StreamTarget target, RouteCache account, Appended message, int closed) {
         bytes += sizeOf(message);
+        largeBytes += largeSizeOf(message);
         meter.holds(bytes);
         return lines.computeIfAbsent(new Key(account.account(), message.subject()), key -> {
             creator.get()
@@ -100,6 +104,7 @@ final class AwaitedStreams {
         for (List<Appended> messages : List.of(line.returned, line.fresh)) {
             for (Appended message : messages) {
                 bytes -= sizeOf(message);
+                largeBytes -= largeSizeOf(message);
                 outlet.release(target, account, message, refusal);
             }
         }
@@ -125,5 +130,9 @@ final class AwaitedStreams {
                 + message.subject().length()
                 + message.headers().size()
                 + (long) message.payload().size();
+    }
+
+    private static long largeSizeOf(Appended message) {
+        return message.payload().size() > LargeMessages.LARGE_BYTES ? sizeOf(message) : 0;
     }
 }

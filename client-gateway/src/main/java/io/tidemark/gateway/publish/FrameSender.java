@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * decides the outcome. If the stream has forgotten the proposer, or doesn't respond for a long time, the proposer is
  * abandoned with all frames sent under it.
  *
+ * <p>A frame with a large message is the only one in flight, and the time that it may take counts against no deadline.
+ *
  * <p>Publishers get the outcomes in frame order, although a new leader may answer a later frame first. Owned by the
  * event loop.
  */
@@ -76,6 +78,9 @@ final class FrameSender {
     private long heldBytes;
     private long largeBytes;
 
+    /** Deadlines count from this time at the earliest. It is in the future while a large message may still take time. */
+    private long busyUntilNanos;
+
     /** {@code onProgress} is called when a frame was answered. */
     FrameSender(int stream, StreamClient client, LoopTasks tasks, Supplier<ProposerId> proposers, Runnable onProgress) {
         this.stream = stream;
@@ -87,6 +92,7 @@ final class FrameSender {
         this.openUntilNanos = tasks.wallNanos() + OPEN_NANOS;
         this.usedAtNanos = tasks.nanoTime();
         this.progressAtNanos = usedAtNanos;
+        this.busyUntilNanos = usedAtNanos;
     }
 
     /** The number of frames that aren't answered yet. */
@@ -112,7 +118,7 @@ final class FrameSender {
 
     /** How long frames have been waiting without progress; 0 if none are waiting. */
     long silentNanos() {
-        return hasNone() ? 0 : tasks.nanoTime() - progressAtNanos;
+        return hasNone() ? 0 : ageNanos(progressAtNanos, tasks.nanoTime());
     }
 
     boolean isIdle() {
@@ -136,14 +142,29 @@ final class FrameSender {
 
     private void pump() {
         while (!retrying && sent.size() < (opened ? WINDOW : 1) && !waiting.isEmpty()) {
-            if (waiting.getFirst().hasChains() && awaitsChains()) {
+            if (waiting.getFirst().hasChains() && awaitsChains() || awaitsLarge()) {
                 return;
             }
             OutgoingFrame frame = waiting.removeFirst();
+            if (frame.largeBytes() > 0) {
+                busyUntilNanos =
+                        tasks.nanoTime() + LargeMessages.extraTime(frame.bytes).toNanos();
+            }
             frame.leavesAs(nextNumber++);
             sent.addLast(frame);
             ask(frame);
         }
+    }
+
+    /** Small frames overtake large ones at the leader, and a frame that is applied out of order must be sent again. */
+    private boolean awaitsLarge() {
+        return largeBytes > 0
+                && !sent.isEmpty()
+                && (sent.getFirst().largeBytes() > 0 || waiting.getFirst().largeBytes() > 0);
+    }
+
+    private long ageNanos(long sinceNanos, long now) {
+        return Math.max(0, Math.min(now - sinceNanos, now - busyUntilNanos));
     }
 
     /** Whether a frame with {@link FrameChains} is sent and not answered. */
@@ -159,7 +180,10 @@ final class FrameSender {
         outstanding++;
         ProposerId as = proposer;
         Frame command = new Frame(as, frame.number, WINDOW, openUntilNanos, frame.operation);
-        client.ask(new StreamRequest.Submit(stream, command), ASK_DEADLINE)
+        Duration deadline = frame.largeBytes() == 0
+                ? ASK_DEADLINE
+                : Duration.ofNanos(FRAME_DEADLINE_NANOS + Math.max(0, busyUntilNanos - tasks.nanoTime()));
+        client.ask(new StreamRequest.Submit(stream, command), deadline)
                 .whenComplete((response, failure) ->
                         tasks.execute(() -> answered(frame, as, failure == null ? response : null)));
     }
@@ -241,6 +265,9 @@ final class FrameSender {
         backoffNanos = FIRST_BACKOFF_NANOS;
         progressAtNanos = tasks.nanoTime();
         frame.outcome = outcome;
+        if (frame.largeBytes() > 0) {
+            busyUntilNanos = progressAtNanos;
+        }
         while (!sent.isEmpty() && sent.getFirst().outcome != null) {
             OutgoingFrame first = sent.getFirst();
             remove(first);
@@ -273,7 +300,7 @@ final class FrameSender {
         resendScheduled = false;
         retrying = false;
         long now = tasks.nanoTime();
-        if (!sent.isEmpty() && now - sent.getFirst().sealedAtNanos > GIVE_UP_NANOS) {
+        if (!sent.isEmpty() && ageNanos(sent.getFirst().sealedAtNanos, now) > GIVE_UP_NANOS) {
             giveUpSent();
         }
         for (OutgoingFrame frame : sent) {
@@ -296,8 +323,8 @@ final class FrameSender {
         onProgress.run();
     }
 
-    private static boolean isLate(OutgoingFrame frame, long now) {
-        return now - frame.sealedAtNanos > FRAME_DEADLINE_NANOS;
+    private boolean isLate(OutgoingFrame frame, long now) {
+        return ageNanos(frame.sealedAtNanos, now) > FRAME_DEADLINE_NANOS;
     }
 
     /**

@@ -54,7 +54,8 @@ final class StreamAppender {
      */
     boolean hasRoom(int bytes) {
         if (bytes > LargeMessages.LARGE_BYTES) {
-            return !isSilent() && memory.heldBytes() + bytes <= memory.maxBytes();
+            return sender.silentNanos() <= LargeMessages.BASE_TIME.toNanos()
+                    && memory.heldBytes() + bytes <= memory.maxBytes();
         }
         long max = 2 * MAX_HELD_BYTES;
         if (isSilent()) {

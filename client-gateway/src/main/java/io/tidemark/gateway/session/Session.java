@@ -17,6 +17,7 @@ import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.ResponsePermissions;
 import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.LargeInput;
 import io.tidemark.gateway.session.loop.ProtocolTrace;
 import io.tidemark.gateway.session.loop.ReadGate;
 import io.tidemark.gateway.session.loop.SessionOutput;
@@ -75,6 +76,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
     private final ProtocolTrace trace = new ProtocolTrace(this);
     final ProtocolWriter writer;
     private final ReadGate gate;
+    private final LargeInput large;
     private final SessionSubscriptions subscriptions;
     final SessionPublisher publishing;
     private final FlushBarrier flushes;
@@ -115,9 +117,10 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         writer = new ProtocolWriter(output, this::react, client, trace, this);
         pings = new PingTimer(loop.eventLoop(), setup, writer::ping, () -> fail("Stale Connection", CloseReason.STALE));
         gate = new ReadGate(channel, loop, stats);
+        large = new LargeInput(setup.memory().largeInputs(), decoder, gate, loop, this::sendsTooSlowly);
         subscriptions = new SessionSubscriptions(this, client, writer, setup, loop, output);
         flushes = new FlushBarrier(loop, this::pong);
-        publishing = new SessionPublisher(id, this, client, writer, gate, flushes, loop, setup.router());
+        publishing = new SessionPublisher(id, this, client, writer, gate, flushes, large, loop, setup.router());
         login = new Login(this, admission, client, loop, setup);
         description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
     }
@@ -262,6 +265,14 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         });
     }
 
+    private void sendsTooSlowly() {
+        LOG.warn(
+                "{} - Closed for sending a large message too slowly while others wait bytes={}",
+                this,
+                decoder.awaitedBytes());
+        close(CloseReason.READ_ERROR);
+    }
+
     /** Closes the connection because {@code max_connections} was lowered. Any thread. */
     void tooMany() {
         loop.execute(() -> fail("maximum connections exceeded", CloseReason.TOO_MANY_CONNECTIONS));
@@ -277,6 +288,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         LOG.debug("{} - Client connection closed: {}", this, reason.text());
         output.shut();
         pings.stop();
+        large.release();
         login.stop();
         subscriptions.drop();
         onClosed();
@@ -322,6 +334,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
                 ClientOp op = closed == null ? decoder.decode(in) : null;
                 if (op != null) {
                     handle(op);
+                    large.release();
                 } else {
                     unread.removeFirst();
                 }
@@ -340,6 +353,9 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         if (waiting > (setup.memory().isExceeded() ? BEFORE_LOGIN_BYTES_IF_FULL : BEFORE_LOGIN_BYTES)) {
             fail("maximum data before the end of the login exceeded", CloseReason.PROTOCOL_VIOLATION);
             return;
+        }
+        if (closed == null) {
+            large.reserve();
         }
         int held = closed == null ? decoder.heldBytes() + (int) waiting : 0;
         if (held != unfinishedBytes) {

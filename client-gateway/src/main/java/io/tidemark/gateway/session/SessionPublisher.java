@@ -3,6 +3,7 @@ package io.tidemark.gateway.session;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.session.loop.LargeInput;
 import io.tidemark.gateway.session.loop.ReadGate;
 import io.tidemark.gateway.subject.Publisher;
 import io.tidemark.gateway.subject.RouteCache;
@@ -32,6 +33,7 @@ final class SessionPublisher implements Publisher {
     private final ProtocolWriter writer;
     private final ReadGate gate;
     private final FlushBarrier flushes;
+    private final LargeInput large;
     private final GatewayLoop loop;
     private final SubjectRouter router;
 
@@ -46,6 +48,7 @@ final class SessionPublisher implements Publisher {
             ProtocolWriter writer,
             ReadGate gate,
             FlushBarrier flushes,
+            LargeInput large,
             GatewayLoop loop,
             SubjectRouter router) {
         this.id = id;
@@ -54,6 +57,7 @@ final class SessionPublisher implements Publisher {
         this.writer = writer;
         this.gate = gate;
         this.flushes = flushes;
+        this.large = large;
         this.loop = loop;
         this.router = router;
     }
@@ -140,6 +144,7 @@ final class SessionPublisher implements Publisher {
     @Override
     public void store(RouteCache account, List<StreamTarget> streams, Message message) {
         flushes.published(streams);
+        large.published(streams);
         if (!loop.append(streams, account, message, gate.opening())) {
             gate.hold();
         }

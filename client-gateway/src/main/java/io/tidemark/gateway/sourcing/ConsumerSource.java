@@ -196,14 +196,15 @@ final class ConsumerSource implements Origin {
     }
 
     @Override
-    public void close() {
-        Listening present;
-        synchronized (this) {
-            isClosed = true;
-            present = listening;
-        }
-        if (present != null) {
-            end(present);
+    public synchronized void close() {
+        isClosed = true;
+        dropBuffered();
+    }
+
+    @Override
+    public synchronized void dropBuffered() {
+        if (listening != null) {
+            end(listening);
         }
     }
 

@@ -72,6 +72,11 @@ public final class SourcingConsumers implements SourceStreams {
             }
 
             @Override
+            public void dropBuffered() {
+                delivered.dropBuffered();
+            }
+
+            @Override
             public void close() {
                 delivered.close();
             }

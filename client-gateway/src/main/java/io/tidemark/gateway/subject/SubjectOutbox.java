@@ -1,5 +1,6 @@
 package io.tidemark.gateway.subject;
 
+import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.interest.Match;
 import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.storage.Bytes;
@@ -11,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends messages from stream leaders to clients through the subject router. Any thread. */
 public final class SubjectOutbox implements Outbox {
     private final SubjectRouter router;
+    private final HeapBudget memory;
 
-    public SubjectOutbox(SubjectRouter router) {
+    public SubjectOutbox(SubjectRouter router, HeapBudget memory) {
+        this.memory = memory;
         this.router = router;
     }
 
@@ -66,6 +69,11 @@ public final class SubjectOutbox implements Outbox {
     @Override
     public boolean hasRoom(String account, String subject) {
         return router.subscribers().hasRoom(account, subject);
+    }
+
+    @Override
+    public boolean hasRoomForLarge() {
+        return memory.hasRoomForLargeOutput();
     }
 
     @Override

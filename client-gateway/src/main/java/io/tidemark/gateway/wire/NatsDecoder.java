@@ -121,6 +121,16 @@ public final class NatsDecoder {
         return op;
     }
 
+    /** The announced size of the incomplete message; 0 if there is none. */
+    public int awaitedBytes() {
+        return publish == null ? 0 : publish.total;
+    }
+
+    /** The received part of {@link #awaitedBytes}. */
+    public int receivedBytes() {
+        return frameSize;
+    }
+
     /** The bytes held for incomplete operations. */
     public int heldBytes() {
         return line.length + frame.length;

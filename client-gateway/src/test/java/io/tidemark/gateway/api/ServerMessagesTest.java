@@ -25,7 +25,7 @@ class ServerMessagesTest {
     private final StreamSubjects streams = new StreamSubjects();
     private final SubjectRouter router =
             new SubjectRouter(streams, new HeapBudget(1 << 30).subscriptions(), bound -> 0);
-    private final SubjectOutbox outbox = new SubjectOutbox(router);
+    private final SubjectOutbox outbox = new SubjectOutbox(router, new HeapBudget(1 << 30));
     private final List<String> stored = new ArrayList<>();
 
     ServerMessagesTest() {

@@ -10,6 +10,7 @@ import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.subject.interest.Receiver;
 import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.subject.interest.Subscription;
+import io.tidemark.meta.image.MetaImage;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
 import io.tidemark.stream.command.StreamReply;
@@ -19,6 +20,7 @@ import io.tidemark.stream.model.JetStreamApiError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +34,8 @@ class AppendBatcherTest {
     private final ManualLoop loop = new ManualLoop();
     private final FakeStream stream = new FakeStream();
     private final HeapBudget memory = new HeapBudget(1 << 30);
-    private final SubjectRouter router = new SubjectRouter(new StreamSubjects(), memory.subscriptions(), bound -> 0);
+    private final StreamSubjects subjects = new StreamSubjects();
+    private final SubjectRouter router = new SubjectRouter(subjects, memory.subscriptions(), bound -> 0);
     private final RouteCache account = router.cacheFor("$G");
     private final AppendBatcher batcher =
             new AppendBatcher(77, 0, stream, loop, router, new PubAcks(router, ""), memory.frames());
@@ -399,6 +402,28 @@ class AppendBatcherTest {
         recover();
         assertThat(stream.stored).containsExactly("a", "b");
         assertThat(acks).hasSize(2);
+    }
+
+    @Test
+    void aSlowLargeMessageKeepsItsPublisherPausedAndLaterMessagesWait() {
+        subjects.update(new MetaImage(1, "c", 8, 0, Map.of(), Map.of(), Map.of()));
+        publishFirst();
+        String large = "x".repeat(5 << 20);
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        publish(large);
+        batcher.whenRoom(STREAM, () -> resumed.complete(null));
+
+        loop.advance(TimeUnit.SECONDS.toNanos(15));
+        publish("small", large.replace('x', 'y'));
+
+        assertThat(resumed).isNotDone();
+        assertThat(stream.asked.size()).isOne();
+        stream.loseFrame();
+        for (int i = 0; i < 3; i++) {
+            recover();
+        }
+        assertThat(stream.stored).extracting(String::length).containsExactly(5, 5 << 20, 5, 5 << 20);
+        assertThat(resumed).isDone();
     }
 
     /** Opens the proposer. */

@@ -74,7 +74,9 @@ final class SimulatedFrontEnd implements LoopTasks, JetStreamAccounts {
         TemplateCatalog catalog = new TemplateCatalog(meta::image);
         catalog.configure(configured);
         Advisories advisories = new Advisories(
-                new OutboxReplies(new SubjectOutbox(router)), new ServerIdentity("", "", "", "", ""), this::wallNanos);
+                new OutboxReplies(new SubjectOutbox(router, new HeapBudget(1 << 30))),
+                new ServerIdentity("", "", "", "", ""),
+                this::wallNanos);
         TemplateStreams creator = new TemplateStreams(meta.client(), this, catalog, advisories, this::execute);
         meta.watch(image -> {
             subjects.update(image);

@@ -2,6 +2,7 @@ package io.tidemark.stream.command;
 
 import io.tidemark.raft.Command;
 import io.tidemark.raft.FeatureLevels;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ZoneOffsets;
 import java.util.List;
@@ -45,8 +46,24 @@ public record StreamEntry(int stream, StreamCommand command, ApplyVersion rules,
         return StreamCodec.encode(this);
     }
 
+    /** Large frames queue separately, so that the stream's other commands don't wait. Their numbers keep frames in order. */
     @Override
     public int owner() {
-        return stream;
+        return command instanceof StreamCommand.Frame && isLarge() ? ~stream : stream;
+    }
+
+    /** Whether the command publishes or restores a large message. */
+    public boolean isLarge() {
+        return messageBytes() > LargeBudget.LARGE_BYTES;
+    }
+
+    /** The size of the messages that the command publishes or restores. */
+    public int messageBytes() {
+        if (command instanceof StreamCommand.Frame frame && frame.operation() instanceof FrameOperation.Append append) {
+            return append.block().bytes().size();
+        }
+        return command instanceof StreamCommand.AppendAtSequences placed
+                ? placed.messages().bytes().size()
+                : 0;
     }
 }

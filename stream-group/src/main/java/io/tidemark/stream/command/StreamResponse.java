@@ -1,6 +1,7 @@
 package io.tidemark.stream.command;
 
 import io.tidemark.raft.GroupStatus;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.raft.PeerId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.stream.model.Rejected;
@@ -113,7 +114,19 @@ public sealed interface StreamResponse {
      * @param upToSequence the upper bound that was used for LAST_OF_EACH
      */
     record Messages(List<StoredMessage> messages, long pending, long lastSequence, long upToSequence)
-            implements StreamResponse {}
+            implements StreamResponse {
+
+        /** The total size of the payloads that need a {@link LargeBudget}. */
+        public long largeBytes() {
+            long bytes = 0;
+            for (StoredMessage message : messages) {
+                bytes += message.payload().size() > LargeBudget.LARGE_BYTES
+                        ? message.payload().size()
+                        : 0;
+            }
+            return bytes;
+        }
+    }
 
     /** A consumer's config and state. Times are nanoseconds since the epoch, or 0 if unset. */
     record ConsumerStatus(

@@ -56,6 +56,11 @@ public interface Outbox {
         return true;
     }
 
+    /** False while this node has no memory for sending another large message. */
+    default boolean hasRoomForLarge() {
+        return true;
+    }
+
     /** False if the subject has a subscriber on another node. */
     default boolean staysHere(String account, String subject) {
         return true;

@@ -21,6 +21,9 @@ public interface SourceStreams {
          */
         CompletableFuture<Page> read(MessageSelector selector);
 
+        /** Frees the messages that are held for the next read, which then fetches them again. */
+        default void dropBuffered() {}
+
         /** Called when the origin is no longer read. */
         @Override
         default void close() {}

@@ -9,6 +9,7 @@ import io.tidemark.gateway.backup.BackupWriter;
 import io.tidemark.gateway.json.api.BackupJson;
 import io.tidemark.gateway.json.api.BackupJson.SnapshotRequest;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamRequest;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,10 @@ public final class SnapshotJob {
     private final StreamAssignment stream;
     private final StreamStatus status;
     private final ChunkOutput out;
+    private final LargeBudget largePages;
+
+    /** The memory for the large messages of the current page. Owned by the job's thread. */
+    private LargeBudget.@Nullable Reservation reserved;
 
     /** The client has stopped receiving the backup. */
     static final class Abandoned extends IOException {
@@ -64,7 +70,9 @@ public final class SnapshotJob {
             SnapshotRequest request,
             StreamAssignment stream,
             StreamStatus status,
-            String ackPrefix) {
+            String ackPrefix,
+            LargeBudget largePages) {
+        this.largePages = largePages;
         this.services = services;
         this.advisories = advisories;
         this.client = client;
@@ -147,21 +155,47 @@ public final class SnapshotJob {
                     Runtime.getRuntime().availableProcessors(), state.lastSequence(), System.nanoTime());
             long next = Math.max(1, state.firstSequence());
             while (next <= state.lastSequence()) {
-                long begunAtNanos = System.nanoTime();
-                StreamResponse.Messages read = messages(next);
-                List<StoredMessage> page = read.messages();
-                for (StoredMessage message : page) {
-                    if (message.sequence() <= state.lastSequence()) {
-                        writer.message(ArchivedMessage.of(message));
-                    }
+                if (reserved != null) {
+                    reserved.granted().join();
                 }
-                next = page.isEmpty()
-                        ? Long.MAX_VALUE
-                        : page.get(page.size() - 1).sequence() + 1;
-                if (next <= state.lastSequence()) {
-                    LockSupport.parkNanos(pace.restNanos(read.lastSequence(), begunAtNanos, System.nanoTime()));
-                }
+                next = writePage(writer, pace, next);
             }
+        } finally {
+            releasePage();
+        }
+    }
+
+    /** Returns the next sequence to read: the same one if the page is large and must wait for memory. */
+    private long writePage(BackupWriter writer, BackupThrottle pace, long from) throws IOException {
+        long begunAtNanos = System.nanoTime();
+        StreamResponse.Messages read = messages(from);
+        long largeBytes = read.largeBytes();
+        if (largeBytes > 0 && (reserved == null || !reserved.covers(largeBytes))) {
+            releasePage();
+            reserved = largePages.reserve(largeBytes);
+            if (!reserved.isGranted()) {
+                return from;
+            }
+        }
+        long last = status.state().lastSequence();
+        List<StoredMessage> page = read.messages();
+        for (StoredMessage message : page) {
+            if (message.sequence() <= last) {
+                writer.message(ArchivedMessage.of(message));
+            }
+        }
+        long next = page.isEmpty() ? Long.MAX_VALUE : page.get(page.size() - 1).sequence() + 1;
+        if (next <= last) {
+            LockSupport.parkNanos(pace.restNanos(read.lastSequence(), begunAtNanos, System.nanoTime()));
+        }
+        releasePage();
+        return next;
+    }
+
+    private void releasePage() {
+        if (reserved != null) {
+            reserved.close();
+            reserved = null;
         }
     }
 

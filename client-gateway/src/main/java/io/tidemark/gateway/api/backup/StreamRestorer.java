@@ -13,6 +13,7 @@ import io.tidemark.gateway.backup.RestoreMemory;
 import io.tidemark.gateway.json.api.BackupJson;
 import io.tidemark.gateway.json.api.BackupJson.RestoreRequest;
 import io.tidemark.gateway.json.api.BackupJson.RestoredConsumer;
+import io.tidemark.gateway.publish.LargeMessages;
 import io.tidemark.meta.MetaClient;
 import io.tidemark.meta.command.MetaCommand.PutConsumer;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
@@ -22,6 +23,7 @@ import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.SequenceRange;
+import io.tidemark.stream.command.StreamEntry;
 import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamResponse;
@@ -245,10 +247,12 @@ public final class StreamRestorer {
 
     /** Retries a command that may have been lost. The commands are idempotent. */
     private void propose(int stream, StreamCommand command) throws IOException {
+        StreamEntry entry = new StreamEntry(stream, command);
+        Duration deadline = entry.isLarge() ? DEADLINE.plus(LargeMessages.extraTime(entry.messageBytes())) : DEADLINE;
         for (int attempt = 1; ; attempt++) {
             try {
                 StreamResponse response = services.streams()
-                        .ask(new StreamRequest.Propose(stream, command), DEADLINE)
+                        .ask(new StreamRequest.Propose(stream, command), deadline)
                         .join();
                 if (response instanceof StreamResponse.Refused refused) {
                     throw new RefusedException(refused.reason());

@@ -38,6 +38,10 @@ public final class ReadGate {
         }
     }
 
+    boolean isOpen() {
+        return holds == 0;
+    }
+
     /** A reusable task that calls {@link #open}. */
     public Runnable opening() {
         return open;

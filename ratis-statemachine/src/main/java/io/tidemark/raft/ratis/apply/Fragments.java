@@ -24,6 +24,8 @@ public final class Fragments {
     /** The first feature level with fragments. */
     public static final int FEATURE_LEVEL = 8;
 
+    public static final int PART_BYTES = 1 << 20;
+
     private static final Bytes PREFIX = Bytes.utf8("fragment/");
 
     /** No rows of other terms are left. Only saves reads. */
@@ -75,6 +77,12 @@ public final class Fragments {
                     key(term, fragment, fragment.getIndex()),
                     entry.commands().get(0));
         }
+    }
+
+    /** About the size of the command that the entry completes; 0 unless the entry is a last part. */
+    static long joinedBytes(EntryCodec.Decoded entry) {
+        Fragment fragment = entry.header().getFragment();
+        return entry.header().hasFragment() && isLast(fragment) ? (long) fragment.getCount() * PART_BYTES : 0;
     }
 
     private static boolean isLast(Fragment fragment) {

@@ -4,6 +4,7 @@ import io.tidemark.raft.AppliedEntry;
 import io.tidemark.raft.Command;
 import io.tidemark.raft.FeatureLevels;
 import io.tidemark.raft.GroupSpec;
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.raft.Outcome;
 import io.tidemark.raft.Position;
 import io.tidemark.raft.UnavailableException;
@@ -95,6 +96,9 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final long SLOW_ENTRY_MILLIS = 100;
+
+    /** Shared by all groups, like the heap: after a restart, each of them may have a large command to apply. */
+    private static final LargeBudget JOINED = LargeBudget.ofMessages(1);
 
     private final GroupSpec<C, R, E> spec;
     private final GroupStore store;
@@ -264,7 +268,7 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
                             ? own.bytes()
                             : entry.getStateMachineLogEntry().getLogData().toByteArray());
             checkLevel(entry.getIndex(), decoded.header());
-            List<Outcome<R, E>> outcomes = apply(entry, decoded);
+            List<Outcome<R, E>> outcomes = applyInTurn(entry, decoded);
             if (own != null) {
                 own.answer(outcomes);
             }
@@ -284,6 +288,18 @@ public final class GroupStateMachine<C extends Command, R, E> extends BaseStateM
             throw new NewerFormatException("entry " + index + " of group " + spec.name() + " has feature level "
                     + header.getFeatureLevel() + ", and this build speaks " + FeatureLevels.BUILD
                     + ": start the build that the other nodes run");
+        }
+    }
+
+    /** A large command waits for those that other groups are applying. */
+    private List<Outcome<R, E>> applyInTurn(LogEntryProto entry, EntryCodec.Decoded decoded) {
+        long bytes = Fragments.joinedBytes(decoded);
+        if (bytes == 0) {
+            return apply(entry, decoded);
+        }
+        try (LargeBudget.Reservation room = JOINED.reserve(bytes)) {
+            room.granted().join();
+            return apply(entry, decoded);
         }
     }
 

@@ -54,8 +54,6 @@ public final class ProposalQueue<C extends Command, R> {
     /** Room for a message of 64 MB and the rest of its frame or page. */
     public static final int LARGE_COMMAND_BYTES_MAX = 68 << 20;
 
-    private static final int FRAGMENT_BYTES = 1 << 20;
-
     /** The most entries that one group has proposed and not applied yet. */
     public static final int ENTRIES_IN_FLIGHT_MAX = 4;
 
@@ -121,10 +119,10 @@ public final class ProposalQueue<C extends Command, R> {
         Fragment.Builder fragment = Fragment.newBuilder()
                 .setOwner(command.owner())
                 .setId(lastLargeId.incrementAndGet())
-                .setCount((size + FRAGMENT_BYTES - 1) / FRAGMENT_BYTES);
+                .setCount((size + Fragments.PART_BYTES - 1) / Fragments.PART_BYTES);
         List<Proposal<C, R>> parts = new ArrayList<>();
-        for (int from = 0; from < size; from += FRAGMENT_BYTES) {
-            Bytes part = bytes.slice(from, Math.min(size, from + FRAGMENT_BYTES));
+        for (int from = 0; from < size; from += Fragments.PART_BYTES) {
+            Bytes part = bytes.slice(from, Math.min(size, from + Fragments.PART_BYTES));
             parts.add(new Proposal<>(
                     command,
                     part,

@@ -302,7 +302,7 @@ final class AckedConsumer extends ConsumerService {
         // it.
         PullRequest request = taker(view, nowNanos);
         boolean mustWait = push == null && request == null || again == null && isEarly(message, nowNanos);
-        return !mustWait && offer(message, again, request, view, nowNanos);
+        return !mustWait && !lacksMemory(message, nowNanos) && offer(message, again, request, view, nowNanos);
     }
 
     private boolean offer(

@@ -1,5 +1,6 @@
 package io.tidemark.stream.leader.consumer;
 
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.stream.command.StreamCommand;
 import io.tidemark.stream.command.StreamEffect.Cause;
 import io.tidemark.stream.command.StreamEffect.RemovedDelivery;
@@ -74,6 +75,9 @@ public abstract class ConsumerService {
     private long sentStreamSequence;
     private long retryAtNanos = Long.MAX_VALUE;
     private long interestCheckAtNanos;
+
+    /** Set while the next message is known to be large, so that it is not loaded again at each retry. */
+    private boolean awaitsMemory;
 
     ConsumerService(LeaderScope scope, ConsumerSnapshot snapshot, long nowNanos) {
         this.scope = scope;
@@ -373,7 +377,9 @@ public abstract class ConsumerService {
     }
 
     private boolean step(LazyView view, long nowNanos) {
-        if (push == null ? !pulls.findRoom() : !scope.outbox().hasRoom(scope.account(), push.subject)) {
+        awaitsMemory = awaitsMemory && hasTaker() && !hasRoomForLarge();
+        if (awaitsMemory
+                || (push == null ? !pulls.findRoom() : !scope.outbox().hasRoom(scope.account(), push.subject))) {
             waitsUntil(nowNanos + ROOM_RETRY_NANOS, nowNanos);
             return false;
         }
@@ -423,6 +429,16 @@ public abstract class ConsumerService {
     /** An upper bound on the number of messages that wait for redelivery. */
     int dueCount() {
         return 0;
+    }
+
+    /** True if the message is large, and must wait until others have left the node. */
+    final boolean lacksMemory(StoredMessage message, long nowNanos) {
+        awaitsMemory = message.payload().size() > LargeBudget.LARGE_BYTES && !hasRoomForLarge();
+        return awaitsMemory && waitsUntil(nowNanos + ROOM_RETRY_NANOS, nowNanos);
+    }
+
+    private boolean hasRoomForLarge() {
+        return !scope.blocks().cache().isOverReserved() && scope.outbox().hasRoomForLarge();
     }
 
     /** True if replay at the original pace requires the message to wait. */

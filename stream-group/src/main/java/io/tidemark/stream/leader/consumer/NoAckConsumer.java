@@ -149,7 +149,7 @@ final class NoAckConsumer extends ConsumerService {
         // Chosen only now, so that a request whose client is briefly disconnected stays until there is a message for
         // it.
         PullRequest request = taker(view, nowNanos);
-        if (push == null && request == null || isEarly(message, nowNanos)) {
+        if (push == null && request == null || isEarly(message, nowNanos) || lacksMemory(message, nowNanos)) {
             return false;
         }
         String ackReply = client.ackReply(message, 1, consumerSequence + 1, source.roughlyPending(view) - 1);

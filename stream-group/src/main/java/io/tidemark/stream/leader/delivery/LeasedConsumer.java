@@ -1,5 +1,6 @@
 package io.tidemark.stream.leader.delivery;
 
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.storage.View;
 import io.tidemark.stream.command.StreamRequest.PullSpec;
 import io.tidemark.stream.command.StreamRequest.ReturnLease;
@@ -132,7 +133,10 @@ public final class LeasedConsumer implements AutoCloseable {
     private @Nullable StoredMessage next(MessageCursor cursor) {
         for (int passedOver = 0; passedOver < MAX_PASSED_OVER && cursor.next(); passedOver++) {
             StoredMessage message = cursor.message();
-            if (message.sequence() > leased.last() || isLate(message)) {
+            // The leader delivers large messages, because they may have to wait for memory.
+            if (message.sequence() > leased.last()
+                    || message.payload().size() > LargeBudget.LARGE_BYTES
+                    || isLate(message)) {
                 return null;
             }
             if (filter.isAll() || filter.matches(message.subject())) {

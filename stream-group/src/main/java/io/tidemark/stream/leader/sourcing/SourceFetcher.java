@@ -278,6 +278,7 @@ final class SourceFetcher {
     }
 
     private void pause(long now, long nanos) {
+        origin.releasePage();
         isBusy = false;
         readAtNanos = now + nanos;
     }

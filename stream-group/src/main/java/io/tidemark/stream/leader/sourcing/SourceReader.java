@@ -21,6 +21,9 @@ public interface SourceReader {
         /** {@code then} receives the messages or the failure, on the leader's thread. */
         void read(MessageSelector selector, BiConsumer<SourceStreams.@Nullable Page, @Nullable Throwable> then);
 
+        /** Called when the last page is stored or dropped. */
+        default void releasePage() {}
+
         default void close() {}
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.stream.state.table;
 import static io.tidemark.stream.state.table.StreamTables.BLOCKS;
 import static io.tidemark.stream.state.table.StreamTables.BLOCK_INFO;
 
+import io.tidemark.raft.LargeBudget;
 import io.tidemark.raft.Position;
 import io.tidemark.storage.Bytes;
 import io.tidemark.storage.BytesReader;
@@ -82,6 +83,15 @@ public final class BlockLog {
         return bytes;
     }
 
+    /** The state machine's instance lives as long as its stream, so it must not hold a large message. */
+    private void keep(long firstSequence, MessageBlock block) {
+        if (infos != null && block.bytes().size() > (long) block.count() * LargeBudget.LARGE_BYTES) {
+            kept.remove(firstSequence);
+        } else {
+            kept.put(firstSequence, block);
+        }
+    }
+
     private void remember(BlockInfo info) {
         if (infos != null) {
             if (infos.size() >= KEPT_INFOS) {
@@ -98,7 +108,7 @@ public final class BlockLog {
         batch.put(BLOCK_INFO, key, info.encode());
         totals.longestBlock = Math.max(totals.longestBlock, info.count());
         totals.smallBlocks += info.isSmall() ? 1 : 0;
-        kept.put(info.firstSequence(), block);
+        keep(info.firstSequence(), block);
         remember(info);
     }
 
@@ -319,7 +329,7 @@ public final class BlockLog {
             throw new IllegalStateException("stream " + stream + ": block " + firstSequence + " is missing");
         }
         MessageBlock block = MessageBlock.parse(CompressedBlocks.unpack(value));
-        kept.put(firstSequence, block);
+        keep(firstSequence, block);
         return block;
     }
 
