@@ -452,6 +452,14 @@ class JetStreamSemanticsTest {
         }
     }
 
+    @Test
+    void aConsumerThatStartsByTimeCanBeResetToTheEndOfAnEmptyStream() {
+        stream("SINCE", "");
+        consumer("SINCE", "'deliver_policy':'by_start_time','opt_start_time':'2020-01-01T00:00:00Z'");
+
+        assertThat(api("CONSUMER.RESET.SINCE.c", "{'seq':1}")).contains("\"reset_seq\":1");
+    }
+
     /** Pulls one message from the consumer {@code c}, and returns its ack subject. */
     private String next(String stream) {
         client.send("SUB next.* 9\r\nPUB $JS.API.CONSUMER.MSG.NEXT." + stream + ".c next.one 0\r\n\r\n");

@@ -230,13 +230,14 @@ public final class Consumers {
     }
 
     /** The reason why the deliver policy forbids a reset to this sequence; empty if the reset is allowed. */
-    private static String refusal(ConsumerConfig.Start start, long sequence, StreamReader reader) {
+    private String refusal(ConsumerConfig.Start start, long sequence, StreamReader reader) {
         return switch (start.policy()) {
             case ALL -> "";
             case BY_START_SEQUENCE -> sequence < start.sequence() ? "below start seq" : "";
             case BY_START_TIME -> {
                 long since = reader.firstSequenceSince(start.timeNanos());
-                yield since == 0 || sequence < since ? "below start time" : "";
+                boolean isAllowed = since != 0 ? sequence >= since : isFormat8() && sequence > reader.lastSequence();
+                yield isAllowed ? "" : "below start time";
             }
             case LAST, NEW, LAST_PER_SUBJECT -> "not allowed";
         };
