@@ -460,6 +460,19 @@ class JetStreamSemanticsTest {
         assertThat(api("CONSUMER.RESET.SINCE.c", "{'seq':1}")).contains("\"reset_seq\":1");
     }
 
+    @Test
+    void aResetStartsAfterAMessageThatWasGivenUp() {
+        stream("SPENT", "");
+        client.request("SPENT.a", "x");
+        client.request("SPENT.a", "x");
+        consumer("SPENT", "'ack_policy':'explicit','max_deliver':1");
+        client.publish(next("SPENT"), "-NAK");
+        next("SPENT");
+        await().atMost(PATIENCE).until(() -> api("CONSUMER.INFO.SPENT.c", "").contains("\"num_ack_pending\":1,"));
+
+        assertThat(api("CONSUMER.RESET.SPENT.c", "")).contains("\"reset_seq\":2");
+    }
+
     /** Pulls one message from the consumer {@code c}, and returns its ack subject. */
     private String next(String stream) {
         client.send("SUB next.* 9\r\nPUB $JS.API.CONSUMER.MSG.NEXT." + stream + ".c next.one 0\r\n\r\n");

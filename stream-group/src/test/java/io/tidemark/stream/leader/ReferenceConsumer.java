@@ -231,7 +231,10 @@ final class ReferenceConsumer {
     }
 
     void reset(long sequence) {
-        long first = sequence != 0 ? sequence : 1 + (pending.isEmpty() ? deliveredStream : floorStream);
+        boolean mayHaveGivenUp = config.maxDeliver() > 0;
+        long unsettled =
+                pending.isEmpty() ? deliveredStream + 1 : mayHaveGivenUp ? pending.firstKey() : floorStream + 1;
+        long first = sequence != 0 ? sequence : unsettled;
         pending.clear();
         givenUp.clear();
         line.clear();

@@ -139,10 +139,16 @@ public final class ConsumerState {
         return resets;
     }
 
-    /** The sequence at which a reset without a sequence restarts. Messages that were given up aren't repeated alone. */
+    /** The sequence at which a reset without a sequence restarts. Messages that were given up hold back the floor, but not a reset. */
     long resetSequence() {
-        boolean isSettled = !isUnacked() && !hasPending() && applyVersion.get().isAtLeast(ApplyVersion.FORMAT_8);
-        return 1 + (isSettled ? deliveredStream : floorStream);
+        if (isUnacked() || !applyVersion.get().isAtLeast(ApplyVersion.FORMAT_8)) {
+            return floorStream + 1;
+        }
+        PendingDelivery first = pending.first();
+        if (first == null) {
+            return deliveredStream + 1;
+        }
+        return config.maxDeliver() > 0 ? first.streamSequence() : floorStream + 1;
     }
 
     /** Makes a consumer that starts with each subject's last message choose those messages again. */
