@@ -462,15 +462,15 @@ class JetStreamSemanticsTest {
 
     @Test
     void aResetStartsAfterAMessageThatWasGivenUp() {
-        stream("SPENT", "");
-        client.request("SPENT.a", "x");
-        client.request("SPENT.a", "x");
-        consumer("SPENT", "'ack_policy':'explicit','max_deliver':1");
-        client.publish(next("SPENT"), "-NAK");
-        next("SPENT");
-        await().atMost(PATIENCE).until(() -> api("CONSUMER.INFO.SPENT.c", "").contains("\"num_ack_pending\":1,"));
+        stream("GIVEN_UP", "");
+        client.request("GIVEN_UP.a", "x");
+        client.request("GIVEN_UP.a", "x");
+        consumer("GIVEN_UP", "'ack_policy':'explicit','max_deliver':1");
+        client.publish(next("GIVEN_UP"), "-NAK");
+        next("GIVEN_UP");
+        await().atMost(PATIENCE).until(() -> api("CONSUMER.INFO.GIVEN_UP.c", "").contains("\"num_ack_pending\":1,"));
 
-        assertThat(api("CONSUMER.RESET.SPENT.c", "")).contains("\"reset_seq\":2");
+        assertThat(api("CONSUMER.RESET.GIVEN_UP.c", "")).contains("\"reset_seq\":2");
     }
 
     /** Pulls one message from the consumer {@code c}, and returns its ack subject. */
