@@ -2,7 +2,6 @@ package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.json.protocol.LeafJson;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.session.loop.SessionOutput;
@@ -17,10 +16,7 @@ import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.subject.latency.ClientInfo;
 import io.tidemark.gateway.wire.ClientOp;
 import io.tidemark.gateway.wire.LeafHello;
-import io.tidemark.gateway.wire.LeafHello.Bound;
-import io.tidemark.gateway.wire.LeafHello.Subjects;
 import io.tidemark.gateway.wire.NatsEncoder;
-import io.tidemark.gateway.wire.ServerInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class LeafConnection implements Leaf, Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(LeafConnection.class);
     /** Subject prefixes that stay local to each side. The remote JetStream API is reached through its domain prefix. */
-    private static final List<String> OWN_SUBJECTS = List.of("$JS.API.", "$KV.", "$OBJ.", "$SYS.", "$JS.FC.");
+    private static final List<String> OWN_SUBJECTS = List.of("$JS.API.", "$KV.", "$OBJ.", "$SYS.");
 
     private static final String ACKS = "$JS.ACK.";
     private static final String ALL_ACKS = ACKS + ">";
@@ -119,21 +115,6 @@ final class LeafConnection implements Leaf, Publisher {
     }
 
     // --- setup and teardown
-
-    /** Sends {@code info} as a leaf node INFO. Its account is empty until the user is known. */
-    void sendInfo(ServerInfo info) {
-        User user = client.user();
-        Bound bound = user == null || hello == null
-                ? Bound.NONE
-                : new Bound(user.account(), subjects(user.subscribe()), subjects(user.publish()));
-        String here = info.listening().host() + ":" + info.listening().port();
-        writer.write(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
-    }
-
-    private static Subjects subjects(SubjectPermissions rules) {
-        List<String> allowed = rules.allow();
-        return new Subjects(allowed == null ? List.of() : allowed, rules.deny());
-    }
 
     /** The other server has sent its CONNECT or first INFO. {@code deliverable} are the subjects that it accepts. */
     void identified(LeafHello received, String itsOrigin, SubjectPermissions deliverable) {

@@ -1,10 +1,16 @@
 package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
+import io.tidemark.gateway.access.SubjectPermissions;
+import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.json.protocol.LeafJson;
 import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.wire.ClientOp;
+import io.tidemark.gateway.wire.LeafHello.Bound;
+import io.tidemark.gateway.wire.LeafHello.Subjects;
+import io.tidemark.gateway.wire.NatsEncoder;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 import java.util.Objects;
@@ -66,9 +72,20 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
         return null;
     }
 
+    /** Sends {@code info} as a leaf node INFO. Its account is empty until the user is known. */
     @Override
     final void writeInfo(ServerInfo info) {
-        leaf.sendInfo(info);
+        User user = client.user();
+        Bound bound = user == null || !leaf.isIdentified()
+                ? Bound.NONE
+                : new Bound(user.account(), subjects(user.subscribe()), subjects(user.publish()));
+        String here = info.listening().host() + ":" + info.listening().port();
+        writer.write(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
+    }
+
+    private static Subjects subjects(SubjectPermissions rules) {
+        List<String> allowed = rules.allow();
+        return new Subjects(allowed == null ? List.of() : allowed, rules.deny());
     }
 
     @Override
