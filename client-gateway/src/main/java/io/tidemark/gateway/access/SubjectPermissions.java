@@ -57,6 +57,18 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return (allow == null || isAllowed(allow, wanted, queue)) && !isDenied(wanted, queue);
     }
 
+    /** True if at least one subject that the given one matches may be permitted. {@code queue} is empty for none. */
+    public boolean permitsPartOf(String subject, String queue) {
+        if (allow == null || !Subject.hasWildcard(subject)) {
+            return permitsSubscription(subject, queue);
+        }
+        Subject wanted = new Subject(subject);
+        return !isDenied(wanted, queue)
+                && allow.stream()
+                        .anyMatch(entry ->
+                                queueFits(entry, queue) && subjectOf(entry).overlaps(wanted));
+    }
+
     /** True if a permitted subscription also matches denied subjects, so that its messages must be filtered. */
     public boolean mustFilter(String subject, String queue) {
         if (deny.isEmpty() || !Subject.hasWildcard(subject)) {

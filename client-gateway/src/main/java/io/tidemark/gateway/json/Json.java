@@ -201,13 +201,22 @@ public final class Json {
         });
     }
 
+    /** Writes the object's fields into the current object. */
+    public Json copyFields(JsonObject object) {
+        return write(() -> copyEntries(object.fields()));
+    }
+
+    private void copyEntries(Map<?, ?> fields) throws IOException {
+        for (Map.Entry<?, ?> field : fields.entrySet()) {
+            out.writeFieldName(String.valueOf(field.getKey()));
+            copyValue(field.getValue());
+        }
+    }
+
     private void copyValue(Object value) throws IOException {
         if (value instanceof Map<?, ?> fields) {
             out.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                out.writeFieldName(String.valueOf(field.getKey()));
-                copyValue(field.getValue());
-            }
+            copyEntries(fields);
             out.writeEndObject();
         } else if (value instanceof List<?> items) {
             out.writeStartArray();

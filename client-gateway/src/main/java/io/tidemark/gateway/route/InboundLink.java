@@ -54,7 +54,7 @@ final class InboundLink implements LinkStream.Handler, Wire.Reader {
         /** The remote node has sent all of its initial interest. */
         void interestComplete(InboundLink link);
 
-        void message(RouteCache cache, Delivery delivery);
+        void message(RouteCache cache, Delivery delivery, Announcement sender);
 
         /**
          * Offers the messages that follow on the same subject as a run. Those not taken arrive through {@link
@@ -155,7 +155,7 @@ final class InboundLink implements LinkStream.Handler, Wire.Reader {
                 cache = events.cacheFor(delivery.account());
                 caches.put(delivery.account(), cache);
             }
-            events.message(cache, delivery);
+            events.message(cache, delivery, theirs);
             if (runReader.mayFollow()) {
                 events.run(cache, delivery.to(), runReader);
             }

@@ -57,6 +57,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     private static final String FENCED = "the node was declared lost";
 
     private final SubjectRouter router;
+    private final String node;
     private final HeapBudget.Share memory;
     private final LinkPort port;
     private final LinkTable links;
@@ -77,6 +78,7 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     public Routes(RouteConfig config, PeerId self, SubjectRouter router, HeapBudget.Share memory) {
         this.memory = memory;
         this.router = router;
+        node = self.node();
         port = new LinkPort(config);
         links = new LinkTable(config, self, router);
         policy = new LinkPolicy(config.clusterName(), links);
@@ -195,6 +197,11 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
     public CompletableFuture<?> heardBy(String node) {
         OutboundLink link = links.up().get(node);
         return link == null ? Links.super.heardBy(node) : link.call(RouteService.Kind.BARRIER, Bytes.EMPTY);
+    }
+
+    @Override
+    public String node() {
+        return node;
     }
 
     @Override
@@ -481,8 +488,8 @@ public final class Routes implements Links, LeaderLink, SnapshotTransport, Neigh
         }
 
         @Override
-        public void message(RouteCache cache, Delivery delivery) {
-            router.deliver(cache, delivery);
+        public void message(RouteCache cache, Delivery delivery, Announcement sender) {
+            router.deliver(cache, delivery, sender.levels().newest());
         }
 
         @Override

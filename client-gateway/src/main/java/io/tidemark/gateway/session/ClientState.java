@@ -6,6 +6,7 @@ import io.tidemark.gateway.access.SubjectPermissions;
 import io.tidemark.gateway.access.User;
 import io.tidemark.gateway.session.limit.AccountConnections;
 import io.tidemark.gateway.session.limit.AccountUse;
+import io.tidemark.gateway.session.limit.GatewayReply;
 import io.tidemark.gateway.session.limit.ResponsePermissions;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.subject.RouteCache;
@@ -171,7 +172,8 @@ final class ClientState {
      * On the event loop.
      */
     boolean mayPublish(String subject) {
-        return Objects.requireNonNull(user).publish().permitsPublish(subject) || replies.permit(subject);
+        return Objects.requireNonNull(user).publish().permitsPublish(GatewayReply.strip(subject))
+                || replies.permit(subject);
     }
 
     /** The client's subscribe permissions. Call after the user is known. */

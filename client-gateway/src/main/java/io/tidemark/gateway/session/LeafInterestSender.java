@@ -5,6 +5,7 @@ import io.tidemark.gateway.session.loop.SessionOutput;
 import io.tidemark.gateway.subject.InterestView;
 import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.gateway.wire.NatsEncoder;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -13,7 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,11 @@ final class LeafInterestSender {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** How long a former primary keeps the cluster's interest, so that its successor's reaches the hub first. */
+    static final Duration PRIMARY_OVERLAP = Duration.ofMillis(250);
+
     private final InterestView interest;
-    private final Predicate<String> isShared;
+    private final BiPredicate<String, String> isShared;
     private final ProtocolWriter writer;
     private final SessionOutput output;
     private final GatewayLoop loop;
@@ -37,6 +42,10 @@ final class LeafInterestSender {
     private final Set<Kind> changed = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final AtomicBoolean isStale = new AtomicBoolean();
+
+    /** The number of subjects that are queued or being sent. */
+    private final AtomicLong unsent = new AtomicLong();
     /** Guarded by this. */
     private final Map<Kind, Integer> told = new HashMap<>();
 
@@ -51,7 +60,7 @@ final class LeafInterestSender {
      */
     LeafInterestSender(
             InterestView interest,
-            Predicate<String> isShared,
+            BiPredicate<String, String> isShared,
             ProtocolWriter writer,
             SessionOutput output,
             GatewayLoop loop) {
@@ -60,14 +69,33 @@ final class LeafInterestSender {
         this.writer = writer;
         this.output = output;
         this.loop = loop;
-        watch = interest.watch(this::changed);
-        interest.each(this::changed);
+        watch = interest.watch(this::changed, this::stale);
+        interest.refresh();
+    }
+
+    /** Any thread. */
+    private void stale() {
+        if (isStale.compareAndSet(false, true)) {
+            loop.execute(() -> loop.schedule(this::refresh, interest.hasLostPrimary() ? PRIMARY_OVERLAP.toNanos() : 0));
+        }
+    }
+
+    private synchronized void refresh() {
+        isStale.set(false);
+        if (!isOver) {
+            interest.refresh();
+            told.keySet().forEach(kind -> changed(kind.subject(), kind.queue()));
+        }
     }
 
     /** Any thread. */
     private void changed(String subject, String queue) {
-        if (isShared.test(subject)) {
-            changed.add(new Kind(subject, queue));
+        if (isShared.test(subject, queue)) {
+            synchronized (changed) {
+                if (changed.add(new Kind(subject, queue))) {
+                    unsent.incrementAndGet();
+                }
+            }
             if (isScheduled.compareAndSet(false, true)) {
                 loop.execute(this::tell);
             }
@@ -90,7 +118,9 @@ final class LeafInterestSender {
      * subject, and the responder's server must know that. Any thread.
      */
     void catchUp() {
-        tell(BEFORE_A_MESSAGE);
+        if (unsent.get() > 0) {
+            tell(BEFORE_A_MESSAGE);
+        }
     }
 
     private synchronized void tell(int atOnce) {
@@ -105,6 +135,7 @@ final class LeafInterestSender {
             if (count != (before == null ? 0 : before)) {
                 writer.write(out -> NatsEncoder.interest(out, kind.subject(), kind.queue(), count));
             }
+            unsent.decrementAndGet();
         }
     }
 

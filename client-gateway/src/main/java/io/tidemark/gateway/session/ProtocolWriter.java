@@ -45,6 +45,11 @@ final class ProtocolWriter {
         onFill.accept(output.say(operation));
     }
 
+    /** Reacts to the fill level after a message was appended to the output. Any thread. */
+    void filled(SessionOutput.Fill fill) {
+        onFill.accept(fill);
+    }
+
     void info(ServerInfo info) {
         write(out -> NatsEncoder.info(out, InfoJson.write(info)));
     }

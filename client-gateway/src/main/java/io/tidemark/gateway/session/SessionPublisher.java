@@ -1,6 +1,7 @@
 package io.tidemark.gateway.session;
 
 import io.tidemark.gateway.access.User;
+import io.tidemark.gateway.session.limit.GatewayReply;
 import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.session.loop.LargeInput;
@@ -105,8 +106,11 @@ final class SessionPublisher implements Publisher {
                 && subjects.stream().anyMatch(client::mayPublish);
     }
 
-    private static boolean isReservedSubject(String subject) {
-        return subject.startsWith("$NRG.") || subject.startsWith("_GR_.");
+    /** A client responds to a gateway's reply subject only where a hub has asked for such responses. */
+    private boolean isReservedSubject(String subject) {
+        return GatewayReply.strip(subject).startsWith("$NRG.")
+                || subject.startsWith(GatewayReply.PREFIX)
+                        && !router.hasLeafInterest(client.account(), GatewayReply.PREFIX + ">");
     }
 
     /**

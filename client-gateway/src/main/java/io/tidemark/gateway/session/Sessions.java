@@ -7,8 +7,8 @@ import io.tidemark.gateway.session.info.LeafInfo;
 import io.tidemark.gateway.session.info.SessionInfo;
 import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.AccountConnections;
+import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.wire.ServerInfo;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -154,7 +153,11 @@ public final class Sessions {
             LeafConnection leaf = session.leaf;
             if (!leaf.server().isEmpty()) {
                 all.add(new LeafInfo(
-                        session.describe(), leaf.server(), session instanceof OutboundLeafSession, leaf.listensTo()));
+                        session.describe(),
+                        leaf.server(),
+                        leaf.origin().startsWith(Leaf.HUB),
+                        leaf.listensTo(),
+                        leaf.droppedMessages()));
             }
         }
         return all;
@@ -178,16 +181,6 @@ public final class Sessions {
                 other.close(CloseReason.DUPLICATE_LEAF);
             }
         }
-    }
-
-    /**
-     * The account's loop detection subject, to which only this cluster subscribes. Receiving interest in it from a leaf
-     * node connection reveals a loop.
-     */
-    String loopSubject(String account) {
-        String cluster = info.cluster().name();
-        String id = cluster.isEmpty() ? info.identity().serverId() : cluster;
-        return "$LDS." + UUID.nameUUIDFromBytes((id + "/" + account).getBytes(StandardCharsets.UTF_8));
     }
 
     /** The total traffic of all client connections, closed ones included. */

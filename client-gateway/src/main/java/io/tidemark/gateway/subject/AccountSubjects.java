@@ -2,7 +2,10 @@ package io.tidemark.gateway.subject;
 
 import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.gateway.subject.interest.Interest;
+import io.tidemark.gateway.subject.interest.LeafInterest;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
 import io.tidemark.gateway.subject.interest.SubjectTree;
+import io.tidemark.gateway.subject.interest.Subscription;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,8 @@ final class AccountSubjects {
     private final SubjectTree<Interest> interest = new SubjectTree<>();
     private final Map<String, List<Runnable>> watchers = new ConcurrentHashMap<>();
     private final List<BiConsumer<String, String>> ofAll = new CopyOnWriteArrayList<>();
+    private final List<Runnable> ofTopology = new CopyOnWriteArrayList<>();
+    private final Map<String, SharedHub> hubs = new ConcurrentHashMap<>();
     private volatile SubjectMappings mappings = SubjectMappings.NONE;
 
     AccountSubjects(String name) {
@@ -28,7 +33,47 @@ final class AccountSubjects {
     }
 
     void mappings(SubjectMappings changed) {
+        boolean hasOtherSources = !changed.sources().equals(mappings.sources());
         mappings = changed;
+        if (hasOtherSources) {
+            topologyChanged();
+        }
+    }
+
+    /** The hubs that any node of this cluster is connected to, by origin. */
+    Map<String, SharedHub> hubs() {
+        return hubs;
+    }
+
+    /** Attributes a hub's interest, as announced by any node, to the one {@link SharedHub}. */
+    Interest withSharedHub(Interest found) {
+        if (found instanceof RemoteInterest remote && !remote.leaf().isEmpty()) {
+            SharedHub hub = hubs.get(remote.leaf());
+            if (hub != null && hub.isConnected(remote.node())) {
+                return new LeafInterest(hub, remote.queue(), remote.count());
+            }
+        }
+        return found;
+    }
+
+    /** Whether a subscription on any node or leaf node has exactly this subject and queue group. */
+    boolean hasSubscription(String subject, String queue) {
+        return interest.anyAt(
+                subject,
+                each -> each.queue().equals(queue)
+                        && (each instanceof Subscription
+                                || each instanceof RemoteInterest
+                                || each instanceof LeafInterest));
+    }
+
+    /** Calls {@code onChange} when the mappings, the importers of streams or the connections to hubs change. */
+    Watch watchTopology(Runnable onChange) {
+        ofTopology.add(onChange);
+        return () -> ofTopology.remove(onChange);
+    }
+
+    void topologyChanged() {
+        tell(ofTopology);
     }
 
     String name() {

@@ -3,7 +3,6 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.interest.Interest;
 import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.subject.interest.LeafInterest;
-import io.tidemark.gateway.subject.interest.Links;
 import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.gateway.subject.interest.Match;
 import io.tidemark.gateway.subject.interest.Match.QueueGroup;
@@ -20,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ final class Deliveries {
     private static final int MAX_HOPS = 3;
 
     private final BiFunction<String, String, Match> lookUp;
-    private final Supplier<Links> links;
+    private final InterestTable interest;
     private final IntUnaryOperator random;
     private final Loss losses;
 
@@ -45,10 +44,10 @@ final class Deliveries {
     }
 
     /** {@code lookUp} computes a fresh match for an account and a subject. */
-    Deliveries(BiFunction<String, String, Match> lookUp, Supplier<Links> links, IntUnaryOperator random, Loss losses) {
+    Deliveries(BiFunction<String, String, Match> lookUp, InterestTable interest, IntUnaryOperator random, Loss losses) {
         this.losses = losses;
         this.lookUp = lookUp;
-        this.links = links;
+        this.interest = interest;
         this.random = random;
     }
 
@@ -60,6 +59,7 @@ final class Deliveries {
      * @param origin the publishing client; null if there is none
      * @param leaf the {@link Leaf#origin} that the message came from; empty for none
      * @param trace records where the message goes; null if it isn't traced
+     * @param copyFrom the hub that sent this message, and a copy to each other connected node; null for none
      */
     record DeliveryRequest(
             String account,
@@ -68,7 +68,8 @@ final class Deliveries {
             @Nullable List<String> queues,
             @Nullable Receiver origin,
             String leaf,
-            @Nullable MessageTrace trace) {
+            @Nullable MessageTrace trace,
+            @Nullable SharedHub copyFrom) {
         DeliveryRequest(
                 String account,
                 String to,
@@ -76,7 +77,7 @@ final class Deliveries {
                 @Nullable List<String> queues,
                 @Nullable Receiver origin,
                 String leaf) {
-            this(account, to, message, queues, origin, leaf, null);
+            this(account, to, message, queues, origin, leaf, null, null);
         }
 
         private boolean isFor(QueueGroup queue) {
@@ -97,7 +98,9 @@ final class Deliveries {
         Map<Object, List<String>> queues = match.queues.length == 0 ? Map.of() : new HashMap<>(0);
         for (QueueGroup queue : match.queues) {
             if (asked.isFor(queue) && !(match.hasPlainSubscribers() && forwardsReplies(queue, asked.to))) {
-                Interest taker = deliverToOne(asked, match, queue, List.of());
+                Interest taker = asked.copyFrom == null
+                        ? deliverToOne(asked, match, queue, List.of())
+                        : deliverToQueue(asked, match, queue);
                 delivered |= taker instanceof Subscription;
                 if (taker instanceof RemoteInterest remote) {
                     add(queues, remote.node(), queue);
@@ -108,7 +111,16 @@ final class Deliveries {
                 }
             }
         }
+        if (asked.queues != null
+                && !asked.leaf.isEmpty()
+                && !asked.queues.contains(ReplyForwarder.QUEUE)
+                && !match.hasPlainSubscribers()) {
+            offerToReplyForwarder(asked, match);
+        }
         for (String node : match.plainNodes) {
+            if (asked.copyFrom != null && !asked.copyFrom.forwardsTo(node)) {
+                continue;
+            }
             List<String> taken = taken(queues, node);
             if (send(node, asked, true, taken, 0)) {
                 delivered = true;
@@ -130,7 +142,7 @@ final class Deliveries {
 
     /** A copy that doesn't count dropped messages, for callers that retry. */
     Deliveries uncounted() {
-        return new Deliveries(lookUp, links, random, (account, subject, cause) -> {});
+        return new Deliveries(lookUp, interest, random, (account, subject, cause) -> {});
     }
 
     private boolean sendOrOffer(Map<Object, List<String>> byPlace, DeliveryRequest asked, Match match, int hops) {
@@ -175,8 +187,8 @@ final class Deliveries {
     /** Whether the queue group has members on a node whose link is down. */
     private boolean isCutOff(QueueGroup queue) {
         return Arrays.stream(queue.members)
-                .anyMatch(member ->
-                        member instanceof RemoteInterest remote && !links.get().isUp(remote.node()));
+                .anyMatch(member -> member instanceof RemoteInterest remote
+                        && !interest.links().isUp(remote.node()));
     }
 
     private void noMember(DeliveryRequest asked, String queue) {
@@ -203,15 +215,60 @@ final class Deliveries {
         Message message = asked.trace == null
                 ? asked.message
                 : asked.trace.onward(MessageTrace.Connection.ofNode(node), asked.message);
-        return links.get().send(node, new Delivery(asked.account, asked.to, plain, taken, hops, message, asked.leaf));
+        SharedHub hub = plain && asked.copyFrom == null ? hub(asked.account, asked.leaf) : null;
+        List<String> queues = hub != null && hub.isConnected(node)
+                ? Stream.concat(taken.stream(), Stream.of(Delivery.ONLY_COPY)).toList()
+                : taken;
+        return interest.links()
+                .send(node, new Delivery(asked.account, asked.to, plain, queues, hops, message, asked.leaf));
+    }
+
+    private @Nullable SharedHub hub(String account, String origin) {
+        return origin.isEmpty() ? null : interest.account(account).hubs().get(origin);
+    }
+
+    private @Nullable Leaf ownConnection(String account, String origin) {
+        SharedHub hub = hub(account, origin);
+        return hub == null ? null : hub.own();
+    }
+
+    /** Sends a message of another node over this node's connection to a hub. */
+    void relayToHub(Delivery delivery) {
+        Leaf connection = ownConnection(delivery.account(), delivery.hub());
+        if (connection == null) {
+            losses.add(delivery.account(), delivery.to(), "the connection to the hub has closed");
+        } else {
+            connection.deliver(
+                    delivery.to(),
+                    delivery.message(),
+                    delivery.queues().subList(1, delivery.queues().size()));
+        }
+    }
+
+    /** For a message whose subscriber has left since the other server sent it. */
+    private void offerToReplyForwarder(DeliveryRequest asked, Match match) {
+        QueueGroup forwarders = match.queue(ReplyForwarder.QUEUE);
+        if (forwarders != null && forwarders.here != null) {
+            offer(asked, forwarders.here, List.of());
+        }
     }
 
     /** Delivers a message from another node. {@code trace} is null if the message isn't traced. */
-    void deliver(Delivery delivery, Match match, @Nullable MessageTrace trace) {
+    void deliver(Delivery delivery, Match match, @Nullable MessageTrace trace, int senderLevel) {
         DeliveryRequest asked = new DeliveryRequest(
-                delivery.account(), delivery.to(), delivery.message(), delivery.queues(), null, delivery.leaf(), trace);
+                delivery.account(),
+                delivery.to(),
+                delivery.message(),
+                delivery.queues(),
+                null,
+                delivery.leaf(),
+                trace,
+                null);
         Map<Object, List<String>> onward = delivery.queues().isEmpty() ? Map.of() : new HashMap<>(0);
         for (String name : delivery.queues()) {
+            if (name.equals(Delivery.ONLY_COPY)) {
+                continue;
+            }
             QueueGroup queue = match.queue(name);
             Interest taker = queue == null ? null : deliverToQueue(asked, match, queue);
             if (queue == null || taker == null) {
@@ -220,17 +277,21 @@ final class Deliveries {
                 add(onward, place(taker), queue);
             }
         }
-        if (delivery.plain()) {
-            QueueGroup replyForwarders = match.plain.length == 0 ? match.queue(ReplyForwarder.QUEUE) : null;
-            if (replyForwarders != null && replyForwarders.here != null) {
-                // The subscriber has left since the other node sent the message.
-                offer(asked, replyForwarders.here, List.of());
+        // The sender may not know yet that this node has connected to the hub, and gets its own copy.
+        boolean isDuplicate = ownConnection(delivery.account(), delivery.leaf()) != null
+                && !delivery.queues().contains(Delivery.ONLY_COPY);
+        if (delivery.plain() && !isDuplicate) {
+            if (match.plain.length == 0) {
+                offerToReplyForwarder(asked, match);
             }
             for (Subscription subscription : match.plain) {
                 takes(subscription, asked);
             }
             for (Leaf leaf : match.leafs) {
-                sendOrOffer(leaf, asked, match, taken(onward, leaf), delivery.hops() + 1);
+                // The sender has served the hubs, unless it is of an earlier release.
+                if (!(leaf instanceof SharedHub hub) || senderLevel < Delivery.SHARED_HUB_LEVEL && hub.own() != null) {
+                    sendOrOffer(leaf, asked, match, taken(onward, leaf), delivery.hops() + 1);
+                }
             }
         }
         if (!onward.isEmpty()) {
@@ -284,13 +345,17 @@ final class Deliveries {
         if (member instanceof Subscription subscription) {
             return takes(subscription, asked);
         } else if (member instanceof RemoteInterest remote) {
-            return links.get().isUp(remote.node()) && (asked.leaf.isEmpty() || !asked.leaf.equals(remote.leaf()));
+            return interest.links().isUp(remote.node())
+                    && (asked.leaf.isEmpty() || !Leaf.isSameCluster(asked.leaf, remote.leaf()));
         }
-        return member instanceof LeafInterest behind && !behind.leaf().origin().equals(asked.leaf);
+        return member instanceof LeafInterest behind
+                && !Leaf.isSameCluster(behind.leaf().origin(), asked.leaf);
     }
 
     private static boolean reaches(Leaf leaf, DeliveryRequest asked, List<String> queues) {
-        if (leaf.origin().equals(asked.leaf)) {
+        boolean isOtherNodesTurn =
+                leaf instanceof SharedHub && asked.copyFrom != null && !asked.copyFrom.isPrimaryHere();
+        if (isOtherNodesTurn || Leaf.isSameCluster(leaf.origin(), asked.leaf)) {
             return false;
         }
         Message message = asked.trace == null ? asked.message : asked.trace.onward(leaf.connection(), asked.message);

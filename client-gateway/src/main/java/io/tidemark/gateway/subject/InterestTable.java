@@ -14,6 +14,7 @@ import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ final class InterestTable {
     private final Map<LocalInterest, Integer> local = new ConcurrentHashMap<>();
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final HeapBudget.Share memory;
+    private final Deliveries.Loss losses;
 
     /** The services, which exist in every account. Guarded by itself; the same lock guards account creation. */
     private final List<Service> services = new ArrayList<>();
@@ -45,7 +47,8 @@ final class InterestTable {
     private volatile Links links = Links.NONE;
 
     /** {@code memory} is the budget for subscriptions. */
-    InterestTable(HeapBudget.Share memory) {
+    InterestTable(HeapBudget.Share memory, Deliveries.Loss losses) {
+        this.losses = losses;
         this.memory = memory;
     }
 
@@ -136,6 +139,40 @@ final class InterestTable {
         }
     }
 
+    /**
+     * Records the rank of this node's connection to a hub, and announces it. A rank of 0 removes the connection. Returns empty
+     * if this node has another connection to that hub.
+     */
+    Optional<SharedHub> hubConnection(String account, Leaf connection, int rank) {
+        AccountSubjects subjects = account(account);
+        LocalInterest kind = new LocalInterest(account, SharedHub.CONNECTED, "", connection.origin());
+        SharedHub hub;
+        synchronized (subjects.hubs()) {
+            SharedHub known = subjects.hubs().get(kind.leaf());
+            if (known != null && known.own() != null && known.own() != connection) {
+                return Optional.empty();
+            }
+            hub = rank(subjects, kind.leaf(), links.node(), rank);
+            hub.own(rank == 0 ? null : connection);
+            local.compute(kind, (key, before) -> rank == 0 ? null : rank);
+        }
+        links.announce(kind);
+        return Optional.of(hub);
+    }
+
+    private SharedHub rank(AccountSubjects account, String origin, String node, int rank) {
+        synchronized (account.hubs()) {
+            SharedHub hub = account.hubs()
+                    .computeIfAbsent(origin, key -> new SharedHub(account.name(), origin, this::links, losses));
+            hub.rank(node, rank);
+            if (hub.connections() == 0) {
+                account.hubs().remove(origin);
+            }
+            account.topologyChanged();
+            return hub;
+        }
+    }
+
     private static LocalInterest kind(String account, Subscription subscription) {
         return new LocalInterest(account, subscription.subject(), subscription.queue());
     }
@@ -156,6 +193,10 @@ final class InterestTable {
             return;
         }
         AccountSubjects subjects = account(theirs.account());
+        if (theirs.subject().equals(SharedHub.CONNECTED) && theirs.leaf().startsWith(Leaf.HUB)) {
+            // The entry also goes into the tree, which invalidates the cached matches.
+            rank(subjects, theirs.leaf(), node, count);
+        }
         Predicate<Interest> former = other -> other instanceof RemoteInterest remote
                 && remote.node().equals(node)
                 && remote.queue().equals(theirs.queue())

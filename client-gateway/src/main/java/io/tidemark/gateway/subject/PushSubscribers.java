@@ -3,13 +3,13 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.Deliveries.DeliveryRequest;
 import io.tidemark.gateway.subject.InterestView.Watch;
 import io.tidemark.gateway.subject.SubjectRouter.Destination;
-import io.tidemark.gateway.subject.interest.LeafInterest;
+import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.subject.interest.Match;
 import io.tidemark.gateway.subject.interest.Message;
-import io.tidemark.gateway.subject.interest.RemoteInterest;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.Subscription;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +36,12 @@ final class PushSubscribers {
         Match match = match(account, to);
         boolean taken = match.hasSubscribers()
                 && deliveries.deliver(new DeliveryRequest(account, to, message, queues, null, ""), match);
-        if (match.imports.length == 0) {
-            return taken;
-        }
+        return match.imports.length > 0 && deliverToImporters(match, to, queues, message) || taken;
+    }
+
+    /** Delivers in the accounts that import the matched subject. Returns false if no subscriber received the message. */
+    boolean deliverToImporters(Match match, String to, @Nullable List<String> queues, Message message) {
+        boolean taken = false;
         for (Destination there : importers(match, to)) {
             Message shown = message.subject().equals(to)
                     ? new Message(there.subject(), message.reply(), message.headers(), message.payload())
@@ -76,6 +79,12 @@ final class PushSubscribers {
         if (only != null && match.isPlainAndHere()) {
             return only.receiver().hasRoom();
         }
+        if (!leafsHaveRoom(match)
+                || match.imports.length > 0
+                        && !importers(match, subject).stream()
+                                .allMatch(there -> leafsHaveRoom(match(there.account(), there.subject())))) {
+            return false;
+        }
         if (!router.links().isBusy()) {
             return true;
         }
@@ -96,7 +105,7 @@ final class PushSubscribers {
      */
     boolean isPresentExactly(String account, String subject, @Nullable String queue) {
         String group = queue == null ? "" : queue;
-        if (hasSubscription(account, subject, group)) {
+        if (router.account(account).hasSubscription(subject, group)) {
             return true;
         }
         for (SubjectImport stream : match(account, subject).imports) {
@@ -105,7 +114,9 @@ final class PushSubscribers {
                 Match there = match(stream.account(), mapped);
                 boolean isImportedExactly = router.account(account).interest().anyAt(subject, stream::equals);
                 boolean isMatched = queue == null ? there.hasPlainSubscribers() : there.queue(queue) != null;
-                if (isImportedExactly ? isMatched : hasSubscription(stream.account(), mapped, group)) {
+                if (isImportedExactly
+                        ? isMatched
+                        : router.account(stream.account()).hasSubscription(mapped, group)) {
                     return true;
                 }
             }
@@ -113,15 +124,12 @@ final class PushSubscribers {
         return false;
     }
 
-    private boolean hasSubscription(String account, String subject, String queue) {
-        return router.account(account)
-                .interest()
-                .anyAt(
-                        subject,
-                        interest -> interest.queue().equals(queue)
-                                && (interest instanceof Subscription
-                                        || interest instanceof RemoteInterest
-                                        || interest instanceof LeafInterest));
+    /** False if all subscribers are behind leaf node connections that have no room. */
+    private static boolean leafsHaveRoom(Match match) {
+        return match.leafs.length == 0
+                || match.plain.length > 0
+                || match.plainNodes.length > 0
+                || Arrays.stream(match.leafs).anyMatch(Leaf::hasRoom);
     }
 
     private boolean hasRoom(Match match) {

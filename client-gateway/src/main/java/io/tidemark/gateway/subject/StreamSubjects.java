@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * moves between streams always matches exactly one. Updated by one thread, read by any.
  */
 public final class StreamSubjects {
-    private static final String ACKS = "$JS.ACK.";
+    /** The subjects of all acks and flow control responses. */
+    static final List<String> ALL_RESPONSES = List.of("$JS.ACK.>", "$JS.FC.>");
 
     private volatile Map<String, SubjectTree<StreamTarget>> byAccount = new ConcurrentHashMap<>();
     private volatile long generation;
@@ -133,7 +134,7 @@ public final class StreamSubjects {
             tree.replace(subject, other -> other.number() == target.number(), target);
         }
         acks.computeIfAbsent(stream.account(), name -> ConcurrentHashMap.newKeySet())
-                .add(acks(target));
+                .addAll(acks(target));
     }
 
     /** Removes the subjects that the stream no longer captures. */
@@ -146,7 +147,7 @@ public final class StreamSubjects {
             }
         }
         if (now == null) {
-            acks.getOrDefault(old.account(), Set.of()).remove(acks(target(old)));
+            acks(target(old)).forEach(acks.getOrDefault(old.account(), Set.of())::remove);
         }
     }
 
@@ -164,25 +165,22 @@ public final class StreamSubjects {
             stream.config().subjects().forEach(subject -> whenChanged.accept(stream.account(), subject));
             for (Consumer<String> watcher : watchers.getOrDefault(stream.account(), List.of())) {
                 stream.config().subjects().forEach(watcher);
-                watcher.accept(acks(target(stream)));
+                acks(target(stream)).forEach(watcher);
             }
         }
     }
 
-    /** The wildcard for the ack subjects of the stream's consumers. */
-    private static String acks(StreamTarget stream) {
-        return ACKS + stream.name() + ".>";
+    /** The wildcards for the acks and flow control responses of the stream's consumers. */
+    private static List<String> acks(StreamTarget stream) {
+        return ALL_RESPONSES.stream()
+                .map(all -> all.replace(">", stream.name() + ".>"))
+                .toList();
     }
 
     /** Visits the subjects of the account's streams and the ack subjects of their consumers. */
     void each(String account, Consumer<String> found) {
-        trees(account)
-                .forEach(tree -> tree.each((subject, stream) -> {
-                    found.accept(subject);
-                    if (!stream.isTemplate()) {
-                        found.accept(acks(stream));
-                    }
-                }));
+        trees(account).forEach(tree -> tree.each((subject, stream) -> found.accept(subject)));
+        acks.getOrDefault(account, Set.of()).forEach(found);
     }
 
     /** Visits the stream subjects of all accounts. A subject of several streams is visited more than once. */

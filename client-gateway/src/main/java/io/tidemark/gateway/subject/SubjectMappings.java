@@ -3,7 +3,9 @@ package io.tidemark.gateway.subject;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.stream.model.subject.SubjectMapper;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
 
 /** An account's subject mappings, which rewrite the subjects that its clients publish to. Immutable. */
 public final class SubjectMappings {
@@ -11,10 +13,12 @@ public final class SubjectMappings {
     private static final int WHOLE = 100;
 
     private final List<Mapping> mappings;
+    private final Set<String> sources;
 
     /** The first mapping that matches a subject applies. */
     public SubjectMappings(List<Mapping> mappings) {
         this.mappings = List.copyOf(mappings);
+        sources = mappings.stream().map(Mapping::source).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -37,6 +41,17 @@ public final class SubjectMappings {
 
     List<Mapping> all() {
         return mappings;
+    }
+
+    Set<String> sources() {
+        return sources;
+    }
+
+    boolean matches(String subject) {
+        return !isEmpty()
+                && mappings.stream()
+                        .anyMatch(mapping ->
+                                mapping.destinations().get(0).mapper().matches(subject));
     }
 
     boolean isEmpty() {

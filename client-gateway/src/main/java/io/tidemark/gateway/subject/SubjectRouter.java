@@ -6,6 +6,7 @@ import io.tidemark.gateway.subject.AccountImports.ImportRoute;
 import io.tidemark.gateway.subject.Deliveries.DeliveryRequest;
 import io.tidemark.gateway.subject.interest.InternalService;
 import io.tidemark.gateway.subject.interest.Leaf;
+import io.tidemark.gateway.subject.interest.LeafInterest;
 import io.tidemark.gateway.subject.interest.Links;
 import io.tidemark.gateway.subject.interest.Links.Delivery;
 import io.tidemark.gateway.subject.interest.LocalInterest;
@@ -13,6 +14,7 @@ import io.tidemark.gateway.subject.interest.Match;
 import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.subject.interest.MessageTrace;
 import io.tidemark.gateway.subject.interest.Receiver;
+import io.tidemark.gateway.subject.interest.RemoteInterest;
 import io.tidemark.gateway.subject.interest.StreamTarget;
 import io.tidemark.gateway.subject.interest.SubjectImport;
 import io.tidemark.gateway.subject.interest.Subscription;
@@ -21,6 +23,7 @@ import io.tidemark.gateway.subject.latency.LatencyMetric;
 import io.tidemark.gateway.wire.NatsHeaders;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.message.MessageRun;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,7 +48,7 @@ public final class SubjectRouter {
 
     private final InterestTable interest;
     private final StreamSubjects streams;
-    private final DroppedMessages losses = new DroppedMessages();
+    private final DroppedMessages losses = new DroppedMessages(Duration.ofSeconds(1));
     private final Deliveries deliveries;
     private final PushSubscribers subscribers;
     private final LatencyTracker latency;
@@ -78,8 +81,8 @@ public final class SubjectRouter {
     public SubjectRouter(StreamSubjects streams, HeapBudget.Share memory, IntUnaryOperator random) {
         this.streams = streams;
         this.random = random;
-        this.interest = new InterestTable(memory);
-        this.deliveries = new Deliveries(this::match, interest::links, random, losses::add);
+        this.interest = new InterestTable(memory, losses::add);
+        this.deliveries = new Deliveries(this::match, interest, random, losses::add);
         this.subscribers = new PushSubscribers(this, deliveries, random);
         this.latency = new LatencyTracker(this, random);
         streams.whenChanged((account, subject) -> {
@@ -129,7 +132,7 @@ public final class SubjectRouter {
         for (ImportRoute way : before) {
             if (!now.contains(way)) {
                 account(way.account()).interest().remove(way.subject(), way.subjectImport()::equals);
-                account(way.account()).changed(way.subject(), "");
+                importChanged(way);
             }
         }
         for (ImportRoute way : now) {
@@ -138,7 +141,7 @@ public final class SubjectRouter {
                 if (way.subjectImport().answers() != null) {
                     replies.hear(way.subjectImport().account());
                 }
-                account(way.account()).changed(way.subject(), "");
+                importChanged(way);
             }
         }
         for (String account : former.mappings().keySet()) {
@@ -147,6 +150,14 @@ public final class SubjectRouter {
             }
         }
         changed.mappings().forEach((account, mappings) -> account(account).mappings(mappings));
+    }
+
+    private void importChanged(ImportRoute way) {
+        AccountSubjects account = account(way.account());
+        account.changed(way.subject(), "");
+        if (way.subjectImport().answers() == null) {
+            account.topologyChanged();
+        }
     }
 
     /** The account and subject at which a request arrives. */
@@ -227,20 +238,6 @@ public final class SubjectRouter {
      */
     public void leafInterest(Leaf leaf, String account, String subject, String queue, int count) {
         interest.behind(leaf, account, subject, queue, count);
-    }
-
-    /** The account's interest, excluding that of leaf nodes with this {@link Leaf#origin}, or of all if isolated. */
-    public InterestView interestOf(String account, String exceptLeaf, boolean isIsolated) {
-        return new InterestView(account(account), streams, exceptLeaf, isIsolated);
-    }
-
-    /**
-     * Delivers a message from a consumer on a leaf node to subscribers only. The message's subject differs from {@code
-     * to}.
-     */
-    public boolean deliver(RouteCache cache, String to, Message message, List<String> queues, String leaf) {
-        return deliveries.deliver(
-                new DeliveryRequest(cache.account(), to, message, queues, null, leaf), match(cache, to));
     }
 
     /**
@@ -349,7 +346,7 @@ public final class SubjectRouter {
 
     Match match(AccountSubjects account, String subject) {
         Match.Builder builder = new Match.Builder(account.interest().generation());
-        account.interest().match(subject, builder::add);
+        account.interest().match(subject, found -> builder.add(account.withSharedHub(found)));
         streams.match(account.name(), subject, builder::add);
         return builder.build();
     }
@@ -371,25 +368,37 @@ public final class SubjectRouter {
 
     /** Publishes a message to all interest in its subject. Returns false if nothing accepted it. */
     public boolean publish(RouteCache cache, Message message, Publisher publisher) {
-        return publish(cache, message, null, publisher);
+        DeliveryRequest asked = new DeliveryRequest(
+                cache.account(),
+                message.subject(),
+                message,
+                null,
+                publisher.receiver(),
+                publisher.leaf(),
+                publisher.trace(),
+                null);
+        return publish(cache, asked, publisher, true);
     }
 
-    /** Publishes a message. If {@code queues} isn't null, no other queue groups receive it. */
-    public boolean publish(RouteCache cache, Message message, @Nullable List<String> queues, Publisher publisher) {
+    /** Publishes a message to subscribers and, if {@code isForCluster}, to streams, imports and services. */
+    boolean publish(RouteCache cache, DeliveryRequest asked, Publisher publisher, boolean isForCluster) {
+        Message message = asked.message();
         Match match = match(cache, message.subject());
         if (LatencyTracker.isMarked(message.subject())) {
             latency.responding(cache.account(), message.subject(), publisher, match.plainNodes);
         }
-        MessageTrace trace = publisher.trace();
-        DeliveryRequest asked = new DeliveryRequest(
-                cache.account(), message.subject(), message, queues, publisher.receiver(), publisher.leaf(), trace);
+        MessageTrace trace = asked.trace();
         boolean taken = deliveries.deliver(asked, match);
         if (trace == null) {
-            return process(cache, match, message, publisher) || taken;
+            return isForCluster && process(cache, match, message, publisher) || taken;
         }
-        match.streams().forEach(stream -> trace.stored(stream, message.subject()));
+        if (isForCluster) {
+            match.streams().forEach(stream -> trace.stored(stream, message.subject()));
+        }
         send(cache, trace.event(description));
-        return trace.isOnly() || process(cache, match, MessageTrace.untraced(message), publisher) || taken;
+        return trace.isOnly()
+                || isForCluster && process(cache, match, MessageTrace.untraced(message), publisher)
+                || taken;
     }
 
     /** Passes the message to streams, imports and the service: to everything except the account's own subscribers. */
@@ -511,9 +520,11 @@ public final class SubjectRouter {
         return subscribers.deliver(account, to, onlyQueue == null ? null : List.of(onlyQueue), message);
     }
 
-    /** Delivers a message from another node in the cache's account. */
-    public void deliver(RouteCache cache, Delivery delivery) {
-        if (delivery.isLatencyReport()) {
+    /** Delivers a message from another node in the cache's account. {@code senderLevel} is that node's feature level. */
+    public void deliver(RouteCache cache, Delivery delivery, int senderLevel) {
+        if (!delivery.hub().isEmpty()) {
+            deliveries.relayToHub(delivery);
+        } else if (delivery.isLatencyReport()) {
             latency.reported(delivery);
         } else if (!delivery.isForStore()) {
             if (LatencyTracker.isMarked(delivery.message().reply())) {
@@ -521,7 +532,7 @@ public final class SubjectRouter {
             }
             MessageTrace trace =
                     MessageTrace.of(delivery.message(), cache.account(), MessageTrace.Connection.ofNode(""));
-            deliveries.deliver(delivery, match(cache, delivery.to()), trace);
+            deliveries.deliver(delivery, match(cache, delivery.to()), trace, senderLevel);
             if (trace != null) {
                 send(cache, trace.event(description));
             }
@@ -551,6 +562,30 @@ public final class SubjectRouter {
     /** True if a subscription on any node has exactly this subject. A matching wildcard doesn't count. */
     boolean hasExactSubscription(String account, String subject) {
         return account(account).interest().holds(subject);
+    }
+
+    InterestTable interest() {
+        return interest;
+    }
+
+    Deliveries deliveries() {
+        return deliveries;
+    }
+
+    /** Whether this node is configured to have routes. */
+    public boolean isClustered() {
+        return interest.links() != Links.NONE;
+    }
+
+    /** Whether a leaf node connection of any node has interest in exactly this subject. */
+    public boolean hasLeafInterest(String account, String subject) {
+        return account(account)
+                .interest()
+                .anyAt(
+                        subject,
+                        each -> each instanceof LeafInterest
+                                || each instanceof RemoteInterest remote
+                                        && !remote.leaf().isEmpty());
     }
 
     LatencyTracker latency() {

@@ -94,15 +94,21 @@ public final class NatsEncoder {
     }
 
     /**
-     * Writes a message for a leaf node connection.
+     * Writes a message for a leaf node connection, up to its payload.
      *
      * @param queues the queue groups in which one member each receives the message, in addition to the plain
      *     subscribers
      */
-    public static void leafMessage(
-            BytesWriter out, String subject, String reply, List<String> queues, Bytes headers, Bytes payload) {
+    public static void leafMessageHead(
+            BytesWriter out,
+            WireText.Repeated subjects,
+            String subject,
+            String reply,
+            List<String> queues,
+            Bytes headers,
+            int payloadSize) {
         constant(out, headers.isEmpty() ? LEAF_MESSAGE : HMSG);
-        WireText.write(out, subject);
+        subjects.write(out, subject);
         out.u8(' ');
         if (!queues.isEmpty()) {
             out.u8(reply.isEmpty() ? '|' : '+').u8(' ');
@@ -115,14 +121,7 @@ public final class NatsEncoder {
             WireText.write(out, queue);
             out.u8(' ');
         }
-        if (!headers.isEmpty()) {
-            size(out, headers.size());
-            out.u8(' ');
-        }
-        size(out, headers.size() + payload.size());
-        constant(out, LINE_END);
-        out.bytes(headers).bytes(payload);
-        lineEnd(out);
+        sizesAndHeaders(out, headers, payloadSize);
     }
 
     /**

@@ -165,7 +165,7 @@ final class InboundLinkTest {
         }
 
         @Override
-        public void message(RouteCache cache, Delivery delivery) {
+        public void message(RouteCache cache, Delivery delivery, Announcement sender) {
             told.add("message " + delivery.to());
         }
 

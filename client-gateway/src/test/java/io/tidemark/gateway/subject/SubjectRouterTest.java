@@ -103,17 +103,20 @@ class SubjectRouterTest {
         member().hasLeft = true;
         router.remoteInterest("n3", new LocalInterest(ACCOUNT, "jobs", "q"), 1);
 
-        router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE));
+        router.deliver(
+                cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE), Delivery.SHARED_HUB_LEVEL);
         assertThat(nodes.sent).extracting(Delivery::hops).containsExactly(1);
 
-        router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 3, MESSAGE));
+        router.deliver(
+                cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 3, MESSAGE), Delivery.SHARED_HUB_LEVEL);
         assertThat(nodes.sent).hasSize(1);
         assertThat(router.undelivered()).isEqualTo(1);
     }
 
     @Test
     void aMessageForAQueueGroupThatIsGoneIsCounted() {
-        router.deliver(cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE));
+        router.deliver(
+                cache, new Delivery(ACCOUNT, "jobs", false, List.of("q"), 0, MESSAGE), Delivery.SHARED_HUB_LEVEL);
 
         assertThat(router.undelivered()).isEqualTo(1);
     }

@@ -1,15 +1,16 @@
 package io.tidemark.node.backend;
 
 import io.tidemark.gateway.route.Routes;
+import io.tidemark.gateway.subject.interest.Links;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this node holds the cluster's leaf node connections to hubs: among the linked nodes, the one whose
- * name sorts first does. Two owners would deliver every message twice, so a new owner waits longer than the previous
- * one needs to disconnect. Any thread.
+ * Decides whether this node connects to the hubs. Each node does, unless the cluster has a node of an earlier release:
+ * then only the one whose name sorts first. A new sole owner waits longer than the previous one needs to disconnect,
+ * because two would deliver every message twice. Any thread.
  */
 public final class HubLinkOwner implements BooleanSupplier {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -37,6 +38,7 @@ public final class HubLinkOwner implements BooleanSupplier {
             firstSince = System.nanoTime();
         }
         wasFirst = isFirst;
-        return isFirst && System.nanoTime() - firstSince >= WAIT_NANOS;
+        return routes.present().stream().allMatch(other -> other.levels().newest() >= Links.Delivery.SHARED_HUB_LEVEL)
+                || isFirst && System.nanoTime() - firstSince >= WAIT_NANOS;
     }
 }

@@ -44,6 +44,7 @@ final class LeafEndpoint {
                 .number("out_msgs", traffic.messagesOut())
                 .number("in_bytes", traffic.bytesIn())
                 .number("out_bytes", traffic.bytesOut())
+                .number("dropped_msgs", leaf.droppedMessages())
                 .number("subscriptions", leaf.subjects().size())
                 .textsIfAny("subscriptions_list", withSubjects ? leaf.subjects() : List.of());
     }

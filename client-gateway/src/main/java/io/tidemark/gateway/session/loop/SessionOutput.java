@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.tidemark.gateway.memory.ChunkQueue;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.memory.SharedArrays;
-import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.SessionLimits;
 import io.tidemark.gateway.subject.interest.Message;
 import io.tidemark.gateway.wire.NatsEncoder;
@@ -15,6 +14,7 @@ import io.tidemark.storage.BytesWriter;
 import io.tidemark.stream.model.message.MessageRun;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +126,23 @@ public final class SessionOutput {
             return added(out.size() - before);
         }
         NatsEncoder.messageHead(out, subjects, message.subject(), sid, message.reply(), headers, payload.size());
-        int head = out.size() - before;
+        return addedWithShared(out.size() - before, payload);
+    }
+
+    /** Appends a message for a leaf node connection. The same locking rules apply. */
+    public Fill leafMessage(String subject, String reply, List<String> queues, Message message) {
+        BytesWriter out = pieces.open();
+        int before = out.size();
+        Bytes payload = message.payload();
+        NatsEncoder.leafMessageHead(out, subjects, subject, reply, queues, message.headers(), payload.size());
+        if (payload.size() >= LARGE_BYTES) {
+            return addedWithShared(out.size() - before, payload);
+        }
+        NatsEncoder.lineEnd(out.bytes(payload));
+        return added(out.size() - before);
+    }
+
+    private Fill addedWithShared(int head, Bytes payload) {
         pieces.add(payload);
         shared.addLast(payload.array());
         sharedBytes += payload.size();
@@ -157,14 +173,6 @@ public final class SessionOutput {
     /** True if the output accepts nothing more. Call under the lock. */
     public boolean isShut() {
         return shut;
-    }
-
-    /** Counts a message that is about to be written. Returns false if the output is shut. Any thread. */
-    public synchronized boolean count(SessionStats stats, int bytes) {
-        if (!shut) {
-            stats.out(bytes);
-        }
-        return !shut;
     }
 
     /** Rejects further appends. Buffered data is still written. */

@@ -10,6 +10,20 @@ public interface Leaf {
     /** The prefix of a hub's origin. One hub's interest isn't propagated to other hubs. */
     String HUB = "hub:";
 
+    /** The prefix of the subjects that detect loops. */
+    String LOOP_PREFIX = "$LDS.";
+
+    /** The origin of a hub. One account here may be connected to several accounts of the hub. */
+    static String hubOrigin(String cluster, String hubAccount) {
+        return HUB + cluster + " " + hubAccount;
+    }
+
+    /** Whether two origins name the same server or cluster. */
+    static boolean isSameCluster(String one, String other) {
+        return one.equals(other)
+                || one.startsWith(HUB) && other.startsWith(HUB) && one.split(" ")[0].equals(other.split(" ")[0]);
+    }
+
     /** Identifies the connection in message traces. */
     default MessageTrace.Connection connection() {
         return new MessageTrace.Connection(MessageTrace.Kind.LEAF, 0, origin());
@@ -25,4 +39,9 @@ public interface Leaf {
      * @return false if the message was refused
      */
     boolean deliver(String to, Message message, List<String> queues);
+
+    /** False if consumers should pause their deliveries. */
+    default boolean hasRoom() {
+        return true;
+    }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.gateway.subject.interest;
 
 import io.tidemark.raft.UnavailableException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,6 +40,11 @@ public interface Links {
 
     /** True if the link to the node is up. */
     boolean isUp(String node);
+
+    /** This node's name. */
+    default String node() {
+        return "";
+    }
 
     /** True if the link to any node is up. */
     default boolean isAnyUp() {
@@ -89,6 +95,15 @@ public interface Links {
         /** A pseudo queue group that addresses the node's latency tracking. */
         private static final String LATENCY = "its latency tracking";
 
+        /** With a hub's origin appended, a pseudo queue group that addresses the node's connection to that hub. */
+        private static final String TO_HUB = "its connection to ";
+
+        /** A pseudo queue group that marks a message from a hub of which the node gets no copy over its own connection. */
+        public static final String ONLY_COPY = "its only copy";
+
+        /** From this feature level on, each node connects to the hubs, and the two groups above are known. */
+        public static final int SHARED_HUB_LEVEL = 8;
+
         public Delivery {
             queues = List.copyOf(queues);
         }
@@ -111,6 +126,20 @@ public interface Links {
         /** The measurement of a responder's node, for the node that sampled the request. */
         public static Delivery latencyReport(String account, Message report) {
             return new Delivery(account, report.subject(), false, List.of(LATENCY), 0, report);
+        }
+
+        /** A message for a hub and its queue groups, relayed by a node that isn't connected to it. */
+        public static Delivery forHub(String origin, String account, String to, List<String> queues, Message message) {
+            List<String> all = new ArrayList<>(queues);
+            all.add(0, TO_HUB + origin);
+            return new Delivery(account, to, false, all, 0, message);
+        }
+
+        /** The origin of the hub that the message is relayed to; empty for none. The hub's queue groups follow the first one. */
+        public String hub() {
+            return !queues.isEmpty() && queues.get(0).startsWith(TO_HUB)
+                    ? queues.get(0).substring(TO_HUB.length())
+                    : "";
         }
 
         public boolean isLatencyReport() {

@@ -115,12 +115,10 @@ public final class Match {
 
         private QueueGroup(List<Interest> all) {
             List<Interest> behind =
-                    all.stream().filter(LeafInterest.class::isInstance).toList();
+                    all.stream().filter(QueueGroup::isBehindLeaf).toList();
             List<Interest> near = behind.isEmpty()
                     ? all
-                    : all.stream()
-                            .filter(member -> !(member instanceof LeafInterest))
-                            .toList();
+                    : all.stream().filter(member -> !isBehindLeaf(member)).toList();
             List<Interest> first = near.isEmpty() ? all : near;
             this.name = all.get(0).queue();
             this.members = first.toArray(new Interest[0]);
@@ -134,6 +132,11 @@ public final class Match {
                     .filter(member -> !(member instanceof RemoteInterest))
                     .toList();
             this.here = local.size() == all.size() ? this : local.isEmpty() ? null : new QueueGroup(local);
+        }
+
+        private static boolean isBehindLeaf(Interest member) {
+            return member instanceof LeafInterest
+                    || member instanceof RemoteInterest remote && !remote.leaf().isEmpty();
         }
 
         /** The index of the member at offset {@code point} in the cumulative weights. */

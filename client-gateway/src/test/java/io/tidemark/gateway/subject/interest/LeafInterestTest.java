@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.subject.InterestView;
 import io.tidemark.gateway.subject.InternalSubscriber;
+import io.tidemark.gateway.subject.LeafRouting;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -82,7 +83,8 @@ class LeafInterestTest {
         subscribe(east2, "q", 1);
         subscribe(west, "", 1);
 
-        router.deliver(cache, new Delivery("A", "jobs", true, List.of("q"), 0, MESSAGE, "east"));
+        router.deliver(
+                cache, new Delivery("A", "jobs", true, List.of("q"), 0, MESSAGE, "east"), Delivery.SHARED_HUB_LEVEL);
 
         assertThat(east1.sent).isEmpty();
         assertThat(east2.sent).isEmpty();
@@ -91,9 +93,10 @@ class LeafInterestTest {
 
     @Test
     void aLeafIsSentTheInterestOfOthers() throws Exception {
-        InterestView seen = router.interestOf("A", "east", false);
+        InterestView seen =
+                LeafRouting.open(router, east1, "A", "cluster").orElseThrow().localInterest(false, true);
         Set<String> changed = new HashSet<>();
-        try (AutoCloseable watch = seen.watch((subject, queue) -> changed.add(subject + " " + queue))) {
+        try (AutoCloseable watch = seen.watch((subject, queue) -> changed.add(subject + " " + queue), () -> {})) {
             subscribe(east1, "q", 2);
             assertThat(seen.count("jobs", "q")).isZero();
 
@@ -109,8 +112,8 @@ class LeafInterestTest {
 
         subscribe(west, "q", 0);
         assertThat(seen.count("jobs", "q")).isEqualTo(4);
-        Set<String> all = new HashSet<>();
-        seen.each((subject, queue) -> all.add(subject + " " + queue));
-        assertThat(all).containsExactly("jobs q");
+        changed.clear();
+        seen.refresh();
+        assertThat(changed).containsExactly("jobs q");
     }
 }
