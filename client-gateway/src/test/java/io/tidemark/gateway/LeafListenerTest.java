@@ -172,6 +172,38 @@ class LeafListenerTest {
         client().send("PUB orders.1 2\r\nhi\r\nPUB orders.2 2\r\nho\r\n");
 
         assertThat(next(leaf, "LMSG")).isEqualTo("LMSG orders.2 2\r\n");
+        assertThat(gateway.sessions().leafs())
+                .extracting(LeafInfo::droppedMessages)
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aLeafCannotNameAnotherAccountAsTheSenderOfARequest() throws IOException {
+        RawClient client = client();
+        client.send("SUB service 1\r\n");
+        client.barrier();
+        String headers = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"ADMIN\",\"rtt\":5}\r\n\r\n";
+
+        leaf("edge", "").send("HMSG service re %1$d %1$d\r\n%2$s\r\n".formatted(headers.length(), headers));
+
+        assertThat(next(client, "Nats-Request-Info"))
+                .contains("\"acc\":\"$G\"", "\"rtt\":5")
+                .doesNotContain("ADMIN");
+    }
+
+    @Test
+    void aClientRespondsToAGatewayOnlyIfTheOtherSideAsksForIt() throws IOException {
+        String response = "PUB _GR_.abcdef.ghijkl._INBOX.1 0\r\n\r\n";
+        RawClient client = client();
+        client.send(response);
+        assertThat(client.barrier()).contains("Permissions Violation");
+        RawClient leaf = leaf("edge", "");
+        leaf.send("LS+ _GR_.>\r\n");
+        leaf.barrier();
+
+        client.send(response);
+
+        assertThat(next(leaf, "LMSG")).isEqualTo("LMSG _GR_.abcdef.ghijkl._INBOX.1 0\r\n");
     }
 
     @Test
@@ -237,9 +269,9 @@ class LeafListenerTest {
         client.send("SUB inbox 1\r\n");
         client.barrier();
 
-        leaf.send("LMSG inbox $JS.ACK.S.C.1.1.1.1.0@orders.1 2\r\nhi\r\n");
+        leaf.send("LMSG inbox $JS.ACK.S.C@D.1.1.1.1.0@orders.1 2\r\nhi\r\n");
 
-        assertThat(client.line()).isEqualTo("MSG orders.1 1 $JS.ACK.S.C.1.1.1.1.0 2\r\n");
+        assertThat(client.line()).isEqualTo("MSG orders.1 1 $JS.ACK.S.C@D.1.1.1.1.0 2\r\n");
     }
 
     @Test

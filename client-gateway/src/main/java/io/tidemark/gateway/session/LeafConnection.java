@@ -189,9 +189,8 @@ final class LeafConnection implements Leaf, Publisher {
     /** An identifier that all nodes of this cluster derive from the name, and no other cluster or server. */
     private UUID idOf(String name) {
         ServerInfo info = setup.sessions().info();
-        String here = setup.router().isClustered()
-                ? info.cluster().name()
-                : info.identity().serverId();
+        String here = info.cluster().name()
+                + (setup.router().isClustered() ? "" : info.identity().serverId());
         return UUID.nameUUIDFromBytes((here + "/" + name).getBytes(StandardCharsets.UTF_8));
     }
 
