@@ -121,6 +121,22 @@ class HashChainTest {
     }
 
     @Test
+    void aSourceStopsAtASubjectThatTheChainCannotCover() {
+        client.api("STREAM.CREATE.IN", "{'name':'IN','subjects':['IN.>']}");
+        client.request("IN.a", "");
+        client.request("IN.\u00e4", "");
+
+        client.api("STREAM.UPDATE.LOG", config(",'sources':[{'name':'IN'}]"));
+
+        Nodes.ask(
+                client,
+                "$JS.API.STREAM.INFO.LOG",
+                "",
+                info -> info.contains("only subjects in UTF-8") || info.contains("\"messages\":2,"));
+        assertThat(verify("--stream", "LOG")).startsWith("0: 1 messages");
+    }
+
+    @Test
     void neitherAnInvalidSubjectNorConsumerLimitsMakeVerifyFail() {
         client.api("STREAM.UPDATE.LOG", config(",'consumer_limits':{'inactive_threshold':30000000000}"));
         assertThat(client.request("LOG.\u00e4", "")).contains("only subjects in UTF-8");

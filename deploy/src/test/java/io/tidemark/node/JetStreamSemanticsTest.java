@@ -349,6 +349,24 @@ class JetStreamSemanticsTest {
     }
 
     @Test
+    void aMirrorThatAllowsTtlsLaterKeepsTheMessagesThatNeverExpire() {
+        stream("AGELESS", ",'allow_msg_ttl':true");
+        String mirror = "{'name':'AGING','mirror':{'name':'AGELESS'}";
+        api("STREAM.CREATE.AGING", mirror + "}");
+        client.send(withHeaders("AGELESS.kept", "Nats-TTL: never") + withHeaders("AGELESS.session", "Nats-TTL: 3s"));
+        client.request("AGELESS.plain", "x");
+        awaitMessages("AGING", 3);
+        api("STREAM.UPDATE.AGING", mirror + ",'allow_msg_ttl':true}");
+        awaitMessages("AGING", 2);
+
+        api("STREAM.UPDATE.AGING", mirror + ",'allow_msg_ttl':true,'max_age':100000000}");
+
+        await().atMost(PATIENCE)
+                .until(() -> api("STREAM.MSG.GET.AGING", "{'seq':3}").contains("no message found"));
+        assertThat(api("STREAM.MSG.GET.AGING", "{'seq':1}")).contains("AGELESS.kept");
+    }
+
+    @Test
     void aStreamAndItsMirrorCannotBothBeSources() {
         stream("ORIGIN", "");
         api("STREAM.CREATE.MIRROR", "{'name':'MIRROR','mirror':{'name':'ORIGIN'}}");

@@ -95,9 +95,9 @@ public final class PublishValidator {
                 && !HeaderBlock.isTerminated(walk.headers())) {
             return refused(index, JetStreamApiError.SCHEDULE_PATTERN_INVALID);
         }
-        if (content.chainHead != null && !ChainLink.canCover(subject.subject)) {
-            return new MessageOutcome.NotStored(
-                    index, JetStreamApiError.STORE_FAILED.with("a tamper-evident stream takes only subjects in UTF-8"));
+        MessageOutcome uncovered = validateChain(walk, subject);
+        if (uncovered != null) {
+            return uncovered;
         }
         boolean lacksIncrement = config.features().allowCounter() && headers.counter == null;
         if (headers.counter != null || lacksIncrement && !content.appliesAtLeast(ApplyVersion.FORMAT_8)) {
@@ -128,10 +128,21 @@ public final class PublishValidator {
     @Nullable
     MessageOutcome validateCopy(MessageBlock.Walk walk, Touched subject, PublishHeaders headers) {
         MessageOutcome outcome = validateSize(walk);
+        if (outcome == null) {
+            outcome = validateChain(walk, subject);
+        }
         if (outcome == null && Counters.keepsSources(content)) {
             outcome = validateSourcedCounter(walk, subject, headers);
         }
         return outcome != null || !subject.wanted ? outcome : validateLimits(walk, subject, headers);
+    }
+
+    private @Nullable MessageOutcome validateChain(MessageBlock.Walk walk, Touched subject) {
+        return content.chainHead == null || ChainLink.canCover(subject.subject)
+                ? null
+                : new MessageOutcome.NotStored(
+                        walk.index(),
+                        JetStreamApiError.STREAM_INVALID_CONFIG.with("a tamper-evident stream takes only subjects in UTF-8"));
     }
 
     private @Nullable MessageOutcome validateSourcedCounter(

@@ -16,6 +16,7 @@ import io.tidemark.stream.state.table.DueTable;
 import io.tidemark.stream.state.table.StreamTables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Starts the TTLs of the messages that a stream stored before it allowed TTLs, as a mirror or a source may have. Works
@@ -53,7 +54,14 @@ public final class TtlScan {
         long from = range.i64();
         long last = range.i64();
         List<DueTable.Row> timers = new ArrayList<>();
-        long next = read(from, last, limit, timers);
+        List<Long> ageless = new ArrayList<>();
+        long next = read(from, last, limit, timers, ageless);
+        for (long sequence : ageless) {
+            content.blocks.update(
+                    batch,
+                    Objects.requireNonNull(content.blocks.holding(batch, sequence))
+                            .withAgeless(sequence));
+        }
         timers.forEach(timer -> content.due.add(batch, timer.atNanos(), timer.sequence(), timer.kind()));
         content.due.announce(effects);
         if (next > last) {
@@ -64,7 +72,7 @@ public final class TtlScan {
     }
 
     /** Returns the sequence at which the next step starts. */
-    private long read(long from, long last, int limit, List<DueTable.Row> timers) {
+    private long read(long from, long last, int limit, List<DueTable.Row> timers, List<Long> ageless) {
         long bytes = 0;
         try (MessageCursor messages = new StreamReader(batch, content.stream).scan(SubjectFilter.ALL, from)) {
             for (int count = 0; messages.next(); count++) {
@@ -75,7 +83,9 @@ public final class TtlScan {
                 bytes += message.headers().size() + (long) message.payload().size();
                 String ttl = PublishHeaders.scan(message.headers()).ttl;
                 long ttlNanos = ttl == null ? 0 : MessageTtl.nanos(ttl);
-                if (ttlNanos > 0) {
+                if (ttlNanos == MessageTtl.NEVER) {
+                    ageless.add(message.sequence());
+                } else if (ttlNanos > 0) {
                     timers.add(new DueTable.Row(
                             MessageTtl.expiresAt(message.timeNanos(), ttlNanos),
                             message.sequence(),

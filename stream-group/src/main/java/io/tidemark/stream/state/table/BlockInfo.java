@@ -119,6 +119,24 @@ public record BlockInfo(
         return writer.toBytes();
     }
 
+    /** A copy in which the message with this sequence is exempt from {@code max_age}. */
+    public BlockInfo withAgeless(long sequence) {
+        BitSet all = (BitSet) ageless.clone();
+        all.set((int) (sequence - firstSequence));
+        return new BlockInfo(
+                firstSequence,
+                count,
+                timeNanos,
+                lastTimeNanos,
+                liveBytes,
+                deadBytes,
+                checksum,
+                index,
+                term,
+                all,
+                deleted);
+    }
+
     public BlockInfo without(BitSet removed, long removedBytes) {
         BitSet all = (BitSet) deleted.clone();
         all.or(removed);
