@@ -142,7 +142,8 @@ public final class PublishValidator {
                 ? null
                 : new MessageOutcome.NotStored(
                         walk.index(),
-                        JetStreamApiError.STREAM_INVALID_CONFIG.with("a tamper-evident stream takes only subjects in UTF-8"));
+                        JetStreamApiError.STREAM_INVALID_CONFIG.with(
+                                "a tamper-evident stream takes only subjects in UTF-8"));
     }
 
     private @Nullable MessageOutcome validateSourcedCounter(
