@@ -11,8 +11,10 @@ import java.util.List;
 public final class LeafSubjects {
     private static final List<String> JETSTREAM = List.of("$JS.API.", "$KV.", "$OBJ.");
 
-    /** Requests that the client's own server answers, and the replication between nats-server's nodes. */
-    private static final List<String> SERVER = List.of("$SYS.REQ.USER.INFO", "$JSC.", "$NRG.");
+    /** Requests that the client's own server answers. */
+    private static final List<String> SERVER = List.of("$SYS.REQ.USER.INFO");
+    /** The replication between nats-server's nodes. In other accounts, mirrors get API responses under {@code $JSC}. */
+    private static final List<String> REPLICATION = List.of("$JSC.", "$NRG.");
 
     /** The imports that every account has from its own cluster's system account. */
     private static final List<String> ACCOUNT_MONITORING =
@@ -33,7 +35,7 @@ public final class LeafSubjects {
      */
     public LeafSubjects(boolean isSystemAccount, boolean sharesApi, String domain, SubjectPermissions wanted) {
         localPrefixes.addAll(sharesApi ? List.of() : JETSTREAM);
-        localPrefixes.addAll(isSystemAccount ? List.of() : ACCOUNT_MONITORING);
+        localPrefixes.addAll(isSystemAccount ? REPLICATION : ACCOUNT_MONITORING);
         ownDomain = "$JS." + domain + ".API.";
         this.wanted = wanted;
     }
