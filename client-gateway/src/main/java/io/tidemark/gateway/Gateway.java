@@ -12,10 +12,10 @@ import io.tidemark.gateway.listener.ListenerConfig;
 import io.tidemark.gateway.memory.HeapBudget;
 import io.tidemark.gateway.session.BoundListener;
 import io.tidemark.gateway.session.ConnectionAcceptor;
-import io.tidemark.gateway.session.LeafRemote;
 import io.tidemark.gateway.session.Sessions;
 import io.tidemark.gateway.session.info.SessionListener;
 import io.tidemark.gateway.session.limit.SessionSettings;
+import io.tidemark.gateway.session.link.LeafRemote;
 import io.tidemark.gateway.subject.StreamSubjects;
 import io.tidemark.gateway.subject.SubjectOutbox;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -191,7 +191,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Connects this node to hubs as a leaf node.
+     * Connects this node to hubs as a leaf node. A later call replaces the remotes; unchanged ones stay connected.
      *
      * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
@@ -227,6 +227,14 @@ public final class Gateway implements AutoCloseable {
         sessions.webSocketUrls(webSocketUrls);
         sessions.changeInfo(info -> info.in(info.cluster().withUrls(urls)));
         sessions.announceInfo(type -> type == ConnectionType.WEBSOCKET ? areWebSocketUrlsNew : areUrlsNew);
+        if (areWebSocketUrlsNew) {
+            listener.announceToLeafs();
+        }
+    }
+
+    /** Sends leaf nodes the addresses of the cluster's leaf node listeners, if they have changed. */
+    public void leafUrls(List<String> urls) {
+        listener.leafUrls(urls);
     }
 
     /** Sets the listener addresses that INFO advertises to new clients. */

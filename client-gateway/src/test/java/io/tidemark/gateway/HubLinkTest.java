@@ -3,15 +3,16 @@ package io.tidemark.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.gateway.access.AuthConfig;
-import io.tidemark.gateway.access.key.HubCredentials;
 import io.tidemark.gateway.listener.LeafSettings;
-import io.tidemark.gateway.session.LeafRemote;
-import io.tidemark.gateway.session.LeafRemote.Hub;
 import io.tidemark.gateway.session.info.LeafInfo;
+import io.tidemark.gateway.session.link.LeafRemote;
+import io.tidemark.gateway.session.link.LeafRemote.Hub;
+import io.tidemark.gateway.wire.LeafCompression;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,14 +31,24 @@ class HubLinkTest {
     }
 
     private void link() {
-        link(new Hub("127.0.0.1", 1, false, "", ""), new Hub("127.0.0.1", hubPorts.get(1), false, "", ""));
+        link(new Hub("127.0.0.1", 1, false, "", "", ""), new Hub("127.0.0.1", hubPorts.get(1), false, "", "", ""));
     }
 
     private void link(Hub... hubs) {
-        HubCredentials login = new HubCredentials("", "", "", null);
+
         leaf.get()
                 .link(
-                        List.of(new LeafRemote(List.of(hubs), "$G", login, null, List.of(), List.of())),
+                        List.of(new LeafRemote(
+                                List.of(hubs),
+                                "$G",
+                                LeafRemote.Login.NONE,
+                                null,
+                                List.of(),
+                                List.of(),
+                                Set.of(LeafRemote.Option.NO_RANDOMIZE),
+                                LeafCompression.OFF,
+                                null,
+                                LeafRemote.HANDSHAKE_TIMEOUT)),
                         LeafSettings.DEFAULT,
                         () -> true);
     }
@@ -89,7 +100,7 @@ class HubLinkTest {
                 RawClient client = RawClient.connected(leaf.port())) {
             client.send("SUB orders 1\r\n");
             client.barrier();
-            link(new Hub("127.0.0.1", listening.getLocalPort(), isEncrypted, "", ""));
+            link(new Hub("127.0.0.1", listening.getLocalPort(), isEncrypted, "", "", ""));
             try (RawClient there = new RawClient(listening.accept())) {
                 there.send("INFO {\"server_name\":\"far\",\"leafnode_urls\":[]," + info
                         + "}\r\nLMSG orders 6\r\nforged\r\n");

@@ -4,6 +4,7 @@ import io.tidemark.gateway.Gateway;
 import io.tidemark.gateway.GatewayConfig;
 import io.tidemark.gateway.GatewayConfig.ListenerSpec;
 import io.tidemark.gateway.listener.BindFailedException;
+import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.Tls;
 import io.tidemark.gateway.listener.TlsException;
 import io.tidemark.node.access.AccessControl;
@@ -83,6 +84,10 @@ final class Node implements AutoCloseable {
     private final Readiness readiness = new Readiness();
     private volatile @Nullable Monitoring monitoring;
     private @Nullable PortsFile portsFile;
+
+    /** Null until the node accepts clients. */
+    private volatile @Nullable HubLinkOwner hubLinkOwner;
+
     private int clientPort;
     private int webSocketPort;
     private String leafNodeListener = "";
@@ -168,13 +173,21 @@ final class Node implements AutoCloseable {
         }
         opened.complete(true);
         announceListeners(ports);
-        NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        if (leafNodes != null) {
-            gateway.link(
-                    leafNodes.remotes(), leafNodes.settings(), new HubLinkOwner(facts.serverName(), this::backend));
-        }
+        hubLinkOwner = new HubLinkOwner(facts.serverName(), this::backend);
+        linkToHubs();
         writeFiles();
         LOG.info("Server is ready");
+    }
+
+    private synchronized void linkToHubs() {
+        NodeConfig.LeafNodes leafNodes = config.leafNodes();
+        HubLinkOwner owner = hubLinkOwner;
+        if (owner != null) {
+            gateway.link(
+                    leafNodes == null ? List.of() : leafNodes.remotes(),
+                    leafNodes == null ? LeafSettings.DEFAULT : leafNodes.settings(),
+                    owner);
+        }
     }
 
     /** Called before shutdown: a startup that is still waiting returns without accepting clients. Any thread. */
@@ -276,6 +289,7 @@ final class Node implements AutoCloseable {
             monitoring.reload(monitorTls, access.monitoring(next));
         }
         config = next;
+        linkToHubs();
         loadedAt = Instant.now();
         changes.forEach(change -> LOG.info("Reloaded: {}", change));
     }

@@ -1,10 +1,7 @@
 package io.tidemark.node;
 
-import io.tidemark.gateway.access.key.HubCredentials;
-import io.tidemark.gateway.access.key.SigningKey;
-import io.tidemark.gateway.session.LeafRemote;
+import io.tidemark.gateway.session.link.LeafRemote;
 import io.tidemark.node.config.NodeConfig;
-import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Limits;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.syntax.ConfigException;
@@ -54,14 +51,11 @@ final class Reload {
 
         fixed("Websocket", Reload::webSocketListener);
         fixed("LeafNode", Reload::leafNodeListener);
-        fixed("LeafNodeRemotes", Reload::hubs);
-        fixed("LeafNodeRemotes.TLS", Reload::hubFiles);
         fixed("SystemAccount", config -> config.authorization().systemAccount());
         fixed("TrustedOperators", Reload::trust);
         fixed("Cluster", Reload::fixedOfCluster);
         fixed("Cluster.Routes (hosts that TLS without ca_file trusts)", Reload::trustedHosts);
         fixed("JsAccDefaultDomain", NodeConfig::defaultDomains);
-        fixed("LeafNode.IsolateLeafnodeInterest", Reload::isolatesHubs);
         fixed("JetStream", Reload::fixedOfStore);
         onlyRaised(
                 "JetStreamMaxMemory",
@@ -135,45 +129,9 @@ final class Reload {
                 : Set.of();
     }
 
-    private static boolean isolatesHubs(NodeConfig config) {
+    private static List<LeafRemote> remotes(NodeConfig config) {
         NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        return leafNodes != null
-                && !leafNodes.remotes().isEmpty()
-                && leafNodes.settings().isolatesInterest();
-    }
-
-    private static List<Hub> hubs(NodeConfig config) {
-        NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        return leafNodes == null
-                ? List.of()
-                : leafNodes.remotes().stream().map(Hub::of).toList();
-    }
-
-    private static List<HubFiles> hubFiles(NodeConfig config) {
-        NodeConfig.LeafNodes leafNodes = config.leafNodes();
-        return leafNodes == null ? List.of() : leafNodes.hubFiles();
-    }
-
-    /**
-     * A remote reduced to values that compare equal when the same file is read twice; key and certificate objects
-     * don't.
-     *
-     * @param nkey the public key of this node's signing key; empty if there is none
-     */
-    private record Hub(LeafRemote remote, String nkey) {
-        static Hub of(LeafRemote remote) {
-            HubCredentials login = remote.login();
-            SigningKey key = login.key();
-            return new Hub(
-                    new LeafRemote(
-                            remote.hubs(),
-                            remote.account(),
-                            new HubCredentials(login.user(), login.password(), login.jwt(), null),
-                            null,
-                            remote.denyImports(),
-                            remote.denyExports()),
-                    key == null ? "" : key.publicKey());
-        }
+        return leafNodes == null ? List.of() : leafNodes.remotes();
     }
 
     private static @Nullable Listen leafNodeListener(NodeConfig config) {
@@ -238,6 +196,10 @@ final class Reload {
         changed(
                 "cluster no_advertise",
                 config -> config.cluster() != null && !config.cluster().advertiseClients());
+        if (!remotes(present).equals(remotes(next))) {
+            changes.add("leafnode remotes = "
+                    + remotes(next).stream().map(LeafRemote::hubs).toList());
+        }
         changes.add("authorization users");
         changes.add("accounts");
         if (next.encryption().tls() != null || present.encryption().tls() != null) {

@@ -164,7 +164,7 @@ class GossipExchangeTest {
     }
 
     private long numberOfNextGossip(String node) {
-        Bytes stale = new NodeGossip("unlinked", "", 0, "", Map.of()).encode();
+        Bytes stale = new NodeGossip("unlinked", "", 0, "", "", Map.of()).encode();
         Routes routes = Objects.requireNonNull(first.backend()).routes().orElseThrow();
         return routes.askAll(RouteService.Kind.GOSSIP, stale, Program.TIMEOUT).join().stream()
                 .map(NodeGossip::decode)

@@ -1,7 +1,6 @@
 package io.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.node.config.CommandLine;
 import io.tidemark.node.config.NodeConfig;
@@ -84,15 +83,12 @@ class ReloadTest {
         Path tls = Path.of("..", "client-gateway", "src", "test", "resources", "tls");
         String hub = "url: \"tls://u:secret@hub:7422\", tls { ca_file: \"%1$s/ca.pem\" }".formatted(tls);
 
-        assertThat(Reload.changes(leafOf(hub), leafOf(hub))).contains("accounts");
+        assertThat(Reload.changes(leafOf(hub), leafOf(hub))).containsExactly("authorization users", "accounts");
         for (String changed : List.of(
                 hub.replace("secret", "other"),
                 hub.replace("ca.pem", "server.pem"),
                 hub + ", nkey: SUAHP2LAGFBQVW3T7Y3KLTPEHO34JKPXUNY25SYDF4ZEVBJAIR7U36P2PI")) {
-            assertThatThrownBy(() -> Reload.changes(leafOf(hub), leafOf(changed)))
-                    .hasMessageContaining("not supported for LeafNodeRemotes")
-                    .message()
-                    .doesNotContain("secret", "other");
+            assertThat(Reload.changes(leafOf(hub), leafOf(changed))).contains("leafnode remotes = [[hub:7422]]");
         }
     }
 

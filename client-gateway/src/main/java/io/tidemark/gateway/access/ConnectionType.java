@@ -4,7 +4,8 @@ package io.tidemark.gateway.access;
 public enum ConnectionType {
     STANDARD("Client", "nats"),
     WEBSOCKET("Client", "websocket"),
-    LEAFNODE("Leafnode", "");
+    LEAFNODE("Leafnode", ""),
+    LEAFNODE_WS("Leafnode", "");
 
     private final String kind;
     private final String protocol;
@@ -22,5 +23,9 @@ public enum ConnectionType {
     /** The client protocol; empty for a leaf node. */
     public String protocol() {
         return protocol;
+    }
+
+    public boolean isLeaf() {
+        return this == LEAFNODE || this == LEAFNODE_WS;
     }
 }

@@ -6,12 +6,12 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Splits a client's long WebSocket frames into fragments before decoding, because the decoder buffers each frame whole
+ * Splits long WebSocket frames into fragments before decoding, because the decoder buffers each frame whole
  * and a sender can make a frame arbitrarily long.
  */
-final class FrameSplitter extends ByteToMessageDecoder {
+public final class FrameSplitter extends ByteToMessageDecoder {
     /** A multiple of the four-byte mask length, so that each fragment can reuse the mask unchanged. */
-    static final int MAX_BYTES = 16 << 10;
+    public static final int MAX_BYTES = 16 << 10;
 
     private static final int FINAL = 0x80;
     private static final int MASKED = 0x80;
@@ -24,6 +24,7 @@ final class FrameSplitter extends ByteToMessageDecoder {
     private long left;
     private int finalBit;
     private int beginning;
+    private int maskBit;
     private int mask;
     private boolean isInvalid;
 
@@ -54,12 +55,13 @@ final class FrameSplitter extends ByteToMessageDecoder {
             if (in.readableBytes() >= header + size) {
                 out.add(in.readRetainedSlice(header + (int) size));
             }
-        } else if (size < 0 || !isMasked || (first & CONTROL) != 0) {
+        } else if (size < 0 || (first & CONTROL) != 0) {
             // Pass the invalid frame through, so that the decoder reports the error.
             isInvalid = true;
         } else {
-            in.skipBytes(header - 4);
-            mask = in.readInt();
+            in.skipBytes(2 + extended);
+            maskBit = second & MASKED;
+            mask = isMasked ? in.readInt() : 0;
             left = size;
             finalBit = first & FINAL;
             beginning = first & (RESERVED | OPCODE);
@@ -75,11 +77,14 @@ final class FrameSplitter extends ByteToMessageDecoder {
         ByteBuf frame = context.alloc().buffer(8 + size);
         frame.writeByte(beginning | (left == 0 ? finalBit : 0));
         if (size < SHORT_LENGTH) {
-            frame.writeByte(MASKED | size);
+            frame.writeByte(maskBit | size);
         } else {
-            frame.writeByte(MASKED | SHORT_LENGTH).writeShort(size);
+            frame.writeByte(maskBit | SHORT_LENGTH).writeShort(size);
         }
-        frame.writeInt(mask).writeBytes(in, size);
+        if (maskBit != 0) {
+            frame.writeInt(mask);
+        }
+        frame.writeBytes(in, size);
         beginning = 0;
         out.add(frame);
     }

@@ -13,6 +13,8 @@ import io.tidemark.gateway.wire.ConnectOptions.Credentials;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +61,22 @@ public record ListenerConfig(
     }
 
     public ConnectionType type() {
-        return leafs != null
-                ? ConnectionType.LEAFNODE
-                : webSocket == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
+        if (leafs != null) {
+            return webSocket == null ? ConnectionType.LEAFNODE : ConnectionType.LEAFNODE_WS;
+        }
+        return webSocket == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
+    }
+
+    /** This WebSocket listener, as it serves a leaf node. */
+    public ListenerConfig withLeafsOf(ListenerConfig leafListener) {
+        return new ListenerConfig(host, port, tls, allowPlain, webSocket, leafListener.leafs);
+    }
+
+    /** Whether this listener makes the checks of client certificates that the other one makes, if any. */
+    public boolean verifiesClientsLike(ListenerConfig other) {
+        return other.tls == null
+                || !other.tls.settings().verify()
+                || tls != null && tls.settings().verifiesClientsLike(other.tls.settings());
     }
 
     /** Whether a client's certificate determines its user. */
@@ -71,8 +86,10 @@ public record ListenerConfig(
 
     /**
      * Adds the PROXY, TLS and WebSocket handlers. The last one fires {@code channelActive}, upon which the session sends INFO.
+     *
+     * @param acceptLeaf called if a WebSocket request comes from a leaf node; returns the reason for a refusal, if any
      */
-    public void addStages(ChannelPipeline pipeline) {
+    public void addStages(ChannelPipeline pipeline, Supplier<Optional<String>> acceptLeaf) {
         if (protocol.proxyHeader()) {
             pipeline.addLast(new ProxyHeader());
         }
@@ -81,7 +98,7 @@ public record ListenerConfig(
                 pipeline.addLast(
                         tls.newHandler(pipeline.channel().alloc()), new PinnedCertificates(tls), new TlsFirst());
             }
-            WebSocketUpgrade.addTo(pipeline, webSocket);
+            WebSocketUpgrade.addTo(pipeline, webSocket, acceptLeaf);
         } else if (tls != null) {
             addTls(pipeline, tls);
         }
@@ -108,7 +125,8 @@ public record ListenerConfig(
 
     /** The authentication timeout, including time for the TLS handshake. */
     public Duration timeToConnect(Duration ofOthers) {
-        Duration own = webSocket == null ? null : webSocket.authTimeout();
+        Duration own =
+                leafs != null ? leafs.timing().authTimeout() : webSocket == null ? null : webSocket.authTimeout();
         Duration configured = own == null ? ofOthers : own;
         if (tls == null) {
             return configured;

@@ -3,6 +3,7 @@ package io.tidemark.gateway.listener;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,14 @@ public record TlsSettings(
     /** Whether anybody can obtain a trusted certificate, because neither authorities nor keys are named. */
     public boolean trustsPublicCertificates() {
         return authorities == null && pinned.isEmpty();
+    }
+
+    /** Whether both settings accept the same client certificates and treat them alike. */
+    boolean verifiesClientsLike(TlsSettings other) {
+        return verify == other.verify
+                && mapToUser == other.mapToUser
+                && Objects.equals(authorities, other.authorities)
+                && pinned.equals(other.pinned);
     }
 
     /** A certificate with its chain, and its key: PEM files, which may be the same. */

@@ -18,7 +18,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between WebSocket frames and the session's byte stream. Frame boundaries have no meaning. */
-final class WebSocketFrames extends ChannelDuplexHandler {
+public final class WebSocketFrames extends ChannelDuplexHandler {
+    /** The end of the path that a leaf node requests. */
+    public static final String LEAF_PATH = "/leafnode";
+
+    /** The header with which two servers agree to send unmasked frames. */
+    public static final String NO_MASKING = "Nats-No-Masking";
+
+    public static final int COMPRESSION_LEVEL = 1;
+    /** Deflate expands one byte to at most 1032. */
+    public static final int MAX_INFLATED = 1032 * FrameSplitter.MAX_BYTES;
+
     /** How long to wait for the close frame to be written to a client that isn't reading. */
     private static final long CLOSE_MILLIS = 1000;
 

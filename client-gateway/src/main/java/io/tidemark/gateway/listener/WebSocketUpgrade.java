@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
@@ -29,8 +30,10 @@ import io.tidemark.gateway.listener.WebSocketSettings.Cookies;
 import io.tidemark.gateway.wire.ConnectOptions.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,26 +47,25 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
 
     private static final int MAX_BODY_BYTES = 16 << 10;
-    private static final int COMPRESSION_LEVEL = 1;
-    /** Deflate expands one byte to at most 1032. */
-    private static final int MAX_INFLATED = 1032 * FrameSplitter.MAX_BYTES;
 
     private final WebSocketSettings settings;
     private final OriginRule origins;
+    private final Supplier<Optional<String>> acceptLeaf;
     private @Nullable ScheduledFuture<?> timeout;
 
-    private WebSocketUpgrade(WebSocketSettings settings) {
+    private WebSocketUpgrade(WebSocketSettings settings, Supplier<Optional<String>> acceptLeaf) {
         this.settings = settings;
+        this.acceptLeaf = acceptLeaf;
         this.origins = new OriginRule(settings.sameOrigin(), settings.allowedOrigins());
     }
 
-    static void addTo(ChannelPipeline pipeline, WebSocketSettings settings) {
+    static void addTo(ChannelPipeline pipeline, WebSocketSettings settings, Supplier<Optional<String>> acceptLeaf) {
         pipeline.addLast(HttpServer.codec(), new HttpObjectAggregator(MAX_BODY_BYTES));
         if (settings.compression()) {
             pipeline.addLast(new WebSocketServerExtensionHandler(new PerMessageDeflateServerExtensionHandshaker(
-                    COMPRESSION_LEVEL, false, 15, true, true, MAX_INFLATED)));
+                    WebSocketFrames.COMPRESSION_LEVEL, false, 15, true, true, WebSocketFrames.MAX_INFLATED)));
         }
-        pipeline.addLast(new WebSocketUpgrade(settings));
+        pipeline.addLast(new WebSocketUpgrade(settings, acceptLeaf));
     }
 
     @Override
@@ -112,16 +114,27 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     private void upgrade(ChannelHandlerContext context, FullHttpRequest request) {
+        boolean isLeaf = new QueryStringDecoder(request.uri()).rawPath().endsWith(WebSocketFrames.LEAF_PATH);
+        Optional<String> refusal = isLeaf ? acceptLeaf.get() : Optional.empty();
+        if (refusal.isPresent()) {
+            refuse(context, HttpResponseStatus.FORBIDDEN, refusal.get());
+            return;
+        }
+        boolean isUnmasked = isLeaf && request.headers().contains(WebSocketFrames.NO_MASKING, "true", false);
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshaker13(
                 "",
                 null,
                 WebSocketDecoderConfig.newBuilder()
                         .maxFramePayloadLength(FrameSplitter.MAX_BYTES)
+                        .allowMaskMismatch(isUnmasked)
                         .allowExtensions(settings.compression())
                         .build());
         ListenerConfig.remember(context.channel(), credentials(request.headers()));
         HttpHeaders more = new DefaultHttpHeaders();
         settings.headers().forEach(more::add);
+        if (isUnmasked) {
+            more.set(WebSocketFrames.NO_MASKING, "true");
+        }
         handshaker
                 .handshake(context.channel(), request, more, context.newPromise())
                 .addListener(done -> {

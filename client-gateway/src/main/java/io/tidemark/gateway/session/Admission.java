@@ -56,6 +56,7 @@ final class Admission {
             case STANDARD -> "cid";
             case WEBSOCKET -> "wid";
             case LEAFNODE -> "lid";
+            case LEAFNODE_WS -> "lid_ws";
         };
     }
 
@@ -78,7 +79,7 @@ final class Admission {
     }
 
     boolean isLeafListener() {
-        return boundListener.listener().type() == ConnectionType.LEAFNODE;
+        return type().isLeaf();
     }
 
     private Authenticator users() {

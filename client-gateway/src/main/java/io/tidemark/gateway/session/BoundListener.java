@@ -12,7 +12,7 @@ public record BoundListener(ListenerConfig listener, int port, ServerInfo.Listen
         return switch (listener.type()) {
             case STANDARD -> here;
             case WEBSOCKET -> here.in(here.cluster().withUrls(sessions.webSocketUrls()));
-            case LEAFNODE -> here.in(here.cluster().withUrls(List.of()));
+            case LEAFNODE, LEAFNODE_WS -> here.in(here.cluster().withUrls(List.of()));
         };
     }
 

@@ -1,9 +1,7 @@
 package io.tidemark.gateway.session;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -21,6 +19,8 @@ import io.tidemark.gateway.publish.PubAcks;
 import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.SessionListener;
 import io.tidemark.gateway.session.limit.SessionSettings;
+import io.tidemark.gateway.session.link.HubLinks;
+import io.tidemark.gateway.session.link.LeafRemote;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.subject.RouteCache;
 import io.tidemark.gateway.subject.SubjectRouter;
@@ -36,8 +36,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,14 +53,13 @@ public final class ConnectionAcceptor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
     private static final int ROOM_CHECK_MILLIS = 20;
     private static final int WRITE_HIGH_WATER = 128 << 10;
-    private static final int LINK_CHECK_MILLIS = 500;
-    private static final int LINK_TIMEOUT_MILLIS = 5000;
 
     private final EventLoopGroup group;
     private final Map<EventExecutor, GatewayLoop> loops = new HashMap<>();
     private final List<GatewayLoop> byNumber = new ArrayList<>();
     private final SessionSetup setup;
-    private final List<AtomicReference<BoundListener>> boundListeners = new ArrayList<>();
+    private final HubLinks hubLinks;
+    private final List<AtomicReference<BoundListener>> boundListeners = new CopyOnWriteArrayList<>();
     private final List<Channel> accepting = new ArrayList<>();
     private final Map<Session, CompletableFuture<Void>> drains = new ConcurrentHashMap<>();
     private final AtomicBoolean isMakingRoom = new AtomicBoolean();
@@ -80,6 +81,8 @@ public final class ConnectionAcceptor implements AutoCloseable {
             loops.put(executor, loop);
             byNumber.add(loop);
         }
+        hubLinks = new HubLinks(
+                this::anyLoop, (channel, loop, attempt) -> new OutboundLeafSession(channel, loop, setup, attempt));
         memory.whenExceeded(this::closeFullest);
     }
 
@@ -181,7 +184,7 @@ public final class ConnectionAcceptor implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         BoundListener now = Objects.requireNonNull(boundListener.get());
-                        now.listener().addStages(channel.pipeline());
+                        now.listener().addStages(channel.pipeline(), () -> acceptLeaf(channel, now));
                         channel.pipeline()
                                 .addLast(
                                         now.listener().type() == ConnectionType.LEAFNODE
@@ -201,6 +204,27 @@ public final class ConnectionAcceptor implements AutoCloseable {
         return result;
     }
 
+    /** Gives a WebSocket connection the session of a leaf node. Returns the reason if that isn't allowed. */
+    private Optional<String> acceptLeaf(Channel channel, BoundListener webSocket) {
+        BoundListener leafs = boundListeners.stream()
+                .map(bound -> Objects.requireNonNull(bound.get()))
+                .filter(bound -> bound.listener().type() == ConnectionType.LEAFNODE)
+                .findFirst()
+                .orElse(null);
+        if (leafs == null) {
+            return Optional.of("leaf nodes are accepted only if leafnodes.listen is set");
+        }
+        if (!webSocket.listener().verifiesClientsLike(leafs.listener())) {
+            return Optional.of(
+                    "leaf nodes need certificates, and websocket.tls doesn't verify them as leafnodes.tls does");
+        }
+        BoundListener both = new BoundListener(
+                webSocket.listener().withLeafsOf(leafs.listener()), webSocket.port(), leafs.listening());
+        channel.pipeline()
+                .replace(ClientSession.class, "leaf", new InboundLeafSession(channel, loopOf(channel), setup, both));
+        return Optional.empty();
+    }
+
     /**
      * Changes the address that INFO advertises for a listener. Listeners are numbered from 0 in the order in which they
      * were opened.
@@ -210,45 +234,28 @@ public final class ConnectionAcceptor implements AutoCloseable {
     }
 
     /**
-     * Keeps this node connected to hubs until the acceptor is closed.
+     * Keeps this node connected to exactly these hubs, until the next call.
      *
      * @param isChosen whether this node should currently hold its cluster's hub connections; called on event loops
      */
     public void link(List<LeafRemote> remotes, LeafSettings settings, BooleanSupplier isChosen) {
-        for (LeafRemote remote : remotes) {
-            GatewayLoop loop = anyLoop(remote.hashCode());
-            HubLink link = new HubLink(
-                    remote, isChosen, (address, handshake) -> handshake(loop, settings, address, handshake), loop);
-            loop.eventLoop().scheduleWithFixedDelay(link::check, 0, LINK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        hubLinks.apply(remotes, settings, isChosen);
+    }
+
+    /** Sets the addresses of the cluster's leaf node listeners, and tells leaf nodes of a change. Any thread. */
+    public void leafUrls(List<String> urls) {
+        if (setup.leafUrls().update(urls)) {
+            announceToLeafs();
         }
     }
 
-    private CompletableFuture<Channel> handshake(
-            GatewayLoop loop, LeafSettings settings, InetSocketAddress address, OutboundLeafHandshake handshake) {
-        ListenerConfig listenerConfig = new ListenerConfig("", 0, null, false, null, settings);
-        BoundListener boundListener = new BoundListener(listenerConfig, 0, new ServerInfo.Listening("", 0));
-        CompletableFuture<Channel> opened = new CompletableFuture<>();
-        new Bootstrap()
-                .group(loop.eventLoop())
-                .channel(Sockets.dialling())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, LINK_TIMEOUT_MILLIS)
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline()
-                                .addLast(new OutboundLeafSession(channel, loop, setup, boundListener, handshake));
-                    }
-                })
-                .connect(address)
-                .addListener((ChannelFuture done) -> {
-                    if (done.isSuccess()) {
-                        opened.complete(done.channel());
-                    } else {
-                        opened.completeExceptionally(done.cause());
-                    }
-                });
-        return opened;
+    /** Sends leaf nodes the cluster's current addresses. Any thread. */
+    public void announceToLeafs() {
+        for (Session session : setup.sessions().all()) {
+            if (session instanceof InboundLeafSession leaf) {
+                leaf.announceUrls();
+            }
+        }
     }
 
     /**

@@ -2,15 +2,14 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.Channel;
 import io.tidemark.gateway.access.SubjectPermissions;
-import io.tidemark.gateway.access.User;
-import io.tidemark.gateway.json.protocol.LeafJson;
 import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.session.info.CloseReason;
+import io.tidemark.gateway.session.link.S2Codec;
 import io.tidemark.gateway.session.loop.GatewayLoop;
+import io.tidemark.gateway.subject.interest.Leaf;
 import io.tidemark.gateway.wire.ClientOp;
-import io.tidemark.gateway.wire.LeafHello.Bound;
-import io.tidemark.gateway.wire.LeafHello.Subjects;
-import io.tidemark.gateway.wire.NatsEncoder;
+import io.tidemark.gateway.wire.LeafCompression;
+import io.tidemark.gateway.wire.LeafHello;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 import java.util.Objects;
@@ -22,14 +21,17 @@ import org.slf4j.LoggerFactory;
  * A leaf node connection in either direction. The subclasses do the handshake; after it, the {@link LeafConnection} exchanges
  * interest and messages. Owned by its event loop.
  */
-abstract sealed class LeafSession extends Session permits InboundLeafSession, OutboundLeafSession {
+abstract sealed class LeafSession extends Session implements S2Codec.Connection
+        permits InboundLeafSession, OutboundLeafSession {
     private static final Logger LOG = LoggerFactory.getLogger(LeafSession.class);
     /** Errors that the next connection attempt would get again. */
     private static final List<String> PERSISTENT_ERRORS =
             List.of("Loop detected", "same cluster name", "Permissions Violation");
 
     final LeafConnection leaf;
-    final LeafSettings settings;
+    LeafSettings settings;
+    private volatile LeafCompression compression = LeafCompression.OFF;
+    private String remoteDomain = "";
 
     LeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
         super(channel, loop, setup, boundListener);
@@ -72,24 +74,67 @@ abstract sealed class LeafSession extends Session permits InboundLeafSession, Ou
         return null;
     }
 
-    /** Sends {@code info} as a leaf node INFO. Its account is empty until the user is known. */
-    @Override
-    final void writeInfo(ServerInfo info) {
-        User user = client.user();
-        Bound bound = user == null || !leaf.isIdentified()
-                ? Bound.NONE
-                : new Bound(user.account(), subjects(user.subscribe()), subjects(user.publish()));
-        String here = info.listening().host() + ":" + info.listening().port();
-        writer.write(out -> NatsEncoder.info(out, LeafJson.info(info, List.of(here), bound)));
+    /** The origin of a server that is this node's hub. */
+    static String hubOrigin(LeafHello other) {
+        return Leaf.HUB + (other.cluster().isEmpty() ? other.server() : other.cluster());
     }
 
-    private static Subjects subjects(SubjectPermissions rules) {
-        List<String> allowed = rules.allow();
-        return new Subjects(allowed == null ? List.of() : allowed, rules.deny());
+    /** The origin of a server whose hub this node is. */
+    final String leafOrigin(LeafHello other) {
+        return other.cluster().isEmpty() ? other.server() + "/" + id() : other.cluster();
+    }
+
+    final void identified(LeafHello other, String origin, SubjectPermissions deliverable) {
+        remoteDomain = other.domain();
+        leaf.identified(other, origin, deliverable);
+    }
+
+    /** Completes the handshake. */
+    final void establish() {
+        ServerInfo.Cluster here = setup.sessions().info().cluster();
+        if (setup.authenticator().isSystemAccount(client.account())
+                && here.domain().equals(remoteDomain)
+                && (here.jetStream() || !remoteDomain.isEmpty())) {
+            LOG.warn(
+                    "{} - Extending JetStream over a leaf node connection is not supported: both sides share the"
+                            + " system account and the domain \"{}\", but keep separate streams. A clustered nats-server"
+                            + " leaf elects no meta leader in this setup. Give each side its own jetstream.domain",
+                    this,
+                    remoteDomain);
+        }
+        leaf.establish();
+    }
+
+    /** Switches both directions to S2. The other side must wait for this, so no input may be pending. */
+    final void startCompression(LeafCompression agreed) {
+        if (hasUnread()) {
+            fail("input after INFO isn't compressed", CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
+        compression = agreed;
+        new S2Codec(this).addTo(channel.pipeline());
+    }
+
+    /** The negotiated compression. Any thread. */
+    final LeafCompression compression() {
+        return compression;
+    }
+
+    @Override
+    public final boolean compressesOutput() {
+        return compression.compressesAt(stats().rttNanos);
+    }
+
+    @Override
+    public final boolean acceptsInput() {
+        return !isClosed();
     }
 
     @Override
     final void onClosed() {
+        if (leaf.isEstablished()) {
+            LOG.info("{} - Leafnode connection closed: {}", this, closeReason().text());
+        }
         leaf.ended();
     }
 }

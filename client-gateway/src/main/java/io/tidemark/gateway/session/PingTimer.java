@@ -2,9 +2,11 @@ package io.tidemark.gateway.session;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tidemark.gateway.session.limit.SessionLimits;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends PINGs to an idle client and detects a stale connection. Owned by the event loop. */
@@ -15,21 +17,22 @@ final class PingTimer {
     private final EventLoop loop;
     private final long intervalNanos;
     private final int maxOut;
-    private final java.util.function.LongSupplier nanoTime;
+    private final LongSupplier nanoTime;
     private final Runnable sendPing;
     private final Runnable onStale;
     private @Nullable ScheduledFuture<?> next;
     private boolean isLoggedIn;
+    private boolean pingsWhileActive;
     private int out;
     private long sentAt;
     private long rttNanos;
     private long activeAt;
 
-    PingTimer(EventLoop loop, SessionSetup setup, Runnable sendPing, Runnable onStale) {
+    PingTimer(EventLoop loop, SessionLimits limits, LongSupplier nanoTime, Runnable sendPing, Runnable onStale) {
         this.loop = loop;
-        this.intervalNanos = setup.limits().times().pingInterval().toNanos();
-        this.maxOut = setup.limits().maxPingsOut();
-        this.nanoTime = setup.nanoTime();
+        this.intervalNanos = limits.times().pingInterval().toNanos();
+        this.maxOut = limits.maxPingsOut();
+        this.nanoTime = nanoTime;
         this.sendPing = sendPing;
         this.onStale = onStale;
     }
@@ -52,6 +55,11 @@ final class PingTimer {
             long first = Math.min(intervalNanos, FIRST_NANOS);
             schedule(first + ThreadLocalRandom.current().nextLong(Math.max(1, first / 5)));
         }
+    }
+
+    /** Sends PINGs even while data arrives, to detect a connection that works in only one direction. */
+    void pingWhileActive() {
+        pingsWhileActive = true;
     }
 
     void stop() {
@@ -81,7 +89,7 @@ final class PingTimer {
     private void fire() {
         long now = nanoTime.getAsLong();
         boolean needsRtt = rttNanos == 0 || now - sentAt > RTT_AGE_NANOS;
-        if (needsRtt || now - activeAt >= intervalNanos) {
+        if (pingsWhileActive || needsRtt || now - activeAt >= intervalNanos) {
             if (out + 1 > maxOut) {
                 onStale.run();
                 return;

@@ -15,6 +15,7 @@ import io.tidemark.gateway.session.info.CloseReason;
 import io.tidemark.gateway.session.info.SessionInfo;
 import io.tidemark.gateway.session.info.SessionStats;
 import io.tidemark.gateway.session.limit.ResponsePermissions;
+import io.tidemark.gateway.session.limit.SessionLimits;
 import io.tidemark.gateway.session.loop.FlushBarrier;
 import io.tidemark.gateway.session.loop.GatewayLoop;
 import io.tidemark.gateway.session.loop.LargeInput;
@@ -39,6 +40,7 @@ import io.tidemark.stream.model.message.MessageRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,19 +105,22 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
         this.loop = loop;
         this.setup = setup;
+        SessionLimits limits = setup.limits(boundListener.listener());
         output = new SessionOutput(
-                channel, loop, setup.limits(), setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
+                channel, loop, limits, setup.memory(), () -> close(CloseReason.SLOW_CONSUMER_DEADLINE));
         admission = new Admission(id, channel, loop.eventLoop(), setup, boundListener);
         decoder = admission.isLeafListener()
-                ? NatsDecoder.ofLeafs(
-                        Math.max(LEAF_CONTROL_LINE, setup.limits().maxControlLine()),
-                        setup.limits().maxPayload())
-                : new NatsDecoder(
-                        setup.limits().maxControlLine(), setup.limits().maxPayload());
+                ? NatsDecoder.ofLeafs(maxControlLine(), setup.limits().maxPayload())
+                : new NatsDecoder(maxControlLine(), setup.limits().maxPayload());
         unfinished = setup.memory().inputs().meter();
         client = new ClientState(setup, loop, admission.isLeafListener());
         writer = new ProtocolWriter(output, this::react, client, trace, this);
-        pings = new PingTimer(loop.eventLoop(), setup, writer::ping, () -> fail("Stale Connection", CloseReason.STALE));
+        pings = new PingTimer(
+                loop.eventLoop(),
+                limits,
+                setup.nanoTime(),
+                writer::ping,
+                () -> fail("Stale Connection", CloseReason.STALE));
         gate = new ReadGate(channel, loop, stats);
         large = new LargeInput(setup.memory().largeInputs(), decoder, gate, loop, this::sendsTooSlowly);
         subscriptions = new SessionSubscriptions(this, client, writer, setup, loop, output);
@@ -123,6 +128,12 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
         publishing = new SessionPublisher(id, this, client, writer, gate, flushes, large, loop, setup.router());
         login = new Login(this, admission, client, loop, setup);
         description = new SessionDescription(id, channel, admission, client, stats, output, subscriptions, setup);
+    }
+
+    private int maxControlLine() {
+        return Math.max(
+                admission.isLeafListener() ? LEAF_CONTROL_LINE : 0,
+                setup.limits().maxControlLine());
     }
 
     long id() {
@@ -199,6 +210,11 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
 
     boolean isClosed() {
         return closed != null;
+    }
+
+    /** Call only after the session has closed. */
+    CloseReason closeReason() {
+        return Objects.requireNonNull(closed);
     }
 
     /** Sends -ERR and closes the connection. */
@@ -462,7 +478,7 @@ abstract sealed class Session extends ChannelInboundHandlerAdapter implements Re
      */
     void settingsChanged(boolean reauthenticates) {
         loop.execute(() -> {
-            decoder.maxControlLine(setup.limits().maxControlLine());
+            decoder.maxControlLine(maxControlLine());
             if (reauthenticates) {
                 login.reauthenticate();
             } else if (client.user() != null) {

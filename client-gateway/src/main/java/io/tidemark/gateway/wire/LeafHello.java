@@ -11,6 +11,7 @@ import java.util.List;
  * @param infoOnConnect the remote will send a second INFO after CONNECT ({@code info_on_connect})
  * @param connectInfo this is that second INFO ({@code connect_info})
  * @param hasLeafUrls the INFO has addresses for leaf nodes ({@code leafnode_urls})
+ * @param wantsIsolation the remote wants no interest of other leaf nodes
  * @param denied subjects that the remote doesn't want to receive
  */
 public record LeafHello(
@@ -26,6 +27,8 @@ public record LeafHello(
         boolean infoOnConnect,
         boolean connectInfo,
         boolean hasLeafUrls,
+        Offer offer,
+        boolean wantsIsolation,
         List<String> denied,
         Bound bound) {
     public LeafHello {
@@ -50,6 +53,19 @@ public record LeafHello(
         public Subjects {
             allow = List.copyOf(allow);
             deny = List.copyOf(deny);
+        }
+    }
+
+    /**
+     * The ways of connecting that an INFO offers.
+     *
+     * @param urls host:port of the cluster's leaf node listeners
+     * @param webSocketUrls host:port of its WebSocket listeners
+     */
+    public record Offer(List<String> urls, List<String> webSocketUrls, LeafCompression.Mode compression) {
+        public Offer {
+            urls = List.copyOf(urls);
+            webSocketUrls = List.copyOf(webSocketUrls);
         }
     }
 }

@@ -209,9 +209,9 @@ public final class NatsDecoder {
         return Verb.canStart(verbs, line, lineSize) ? null : ProtocolError.UNKNOWN_OPERATION;
     }
 
-    /** Only CONNECT is allowed while credentials are needed. */
+    /** Only CONNECT is allowed while credentials are needed, and the INFO with which a leaf node starts compression. */
     private boolean lacksCredentials(byte first) {
-        return credentialsNeeded && first != 'C' && first != 'c';
+        return credentialsNeeded && first != 'C' && first != 'c' && !(isOfLeafs() && first == 'I');
     }
 
     private boolean argumentsTooLong() {

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,7 +74,7 @@ class WebSocketFuzzTest {
         List<byte[]> samples = List.of(UPGRADE.getBytes(StandardCharsets.US_ASCII), withFrames());
         Fuzz.damage(seed, samples, 4_000_000, input -> {
             EmbeddedChannel channel = new EmbeddedChannel();
-            new ListenerConfig("", 0, null, false, SETTINGS).addStages(channel.pipeline());
+            new ListenerConfig("", 0, null, false, SETTINGS).addStages(channel.pipeline(), Optional::empty);
             channel.pipeline().addLast(new End());
             channel.writeInbound(Unpooled.wrappedBuffer(input));
             channel.checkException();

@@ -155,6 +155,15 @@ public final class AccessControl {
             // Setting only an account doesn't disable authentication: if clients need credentials, so do leaf nodes.
             own.put(ConnectionType.LEAFNODE, new ConfigAuthenticator(users, passwords, leafNodes.account()));
         }
+        // Without users of their own, leaf nodes must not bypass the credentials of the WebSocket listener.
+        boolean hasLeafUsers = leafNodes != null && !leafNodes.users().isEmpty();
+        Authenticator overWebSocket = own.get(
+                hasLeafUsers || !own.containsKey(ConnectionType.WEBSOCKET)
+                        ? ConnectionType.LEAFNODE
+                        : ConnectionType.WEBSOCKET);
+        if (overWebSocket != null) {
+            own.put(ConnectionType.LEAFNODE_WS, overWebSocket);
+        }
         Authenticator others = configured(users, authorization);
         return own.isEmpty() ? others : new PerListenerAuthenticator(others, own);
     }

@@ -130,13 +130,16 @@ public final class GatewaySettings {
     /** The connection types whose listeners map client certificates to users. */
     static Set<ConnectionType> mappingCertificates(NodeConfig config) {
         Map<ConnectionType, Optional<TlsSettings>> listeners = Map.of(
-                ConnectionType.STANDARD, Optional.ofNullable(config.encryption().tls()),
+                ConnectionType.STANDARD,
+                Optional.ofNullable(config.encryption().tls()),
                 ConnectionType.WEBSOCKET,
-                        Optional.ofNullable(config.webSocket()).map(NodeConfig.WebSocket::tls),
+                Optional.ofNullable(config.webSocket()).map(NodeConfig.WebSocket::tls),
+                ConnectionType.LEAFNODE_WS,
+                Optional.ofNullable(config.webSocket()).map(NodeConfig.WebSocket::tls),
                 ConnectionType.LEAFNODE,
-                        Optional.ofNullable(config.leafNodes())
-                                .filter(leafs -> leafs.users().isEmpty())
-                                .map(NodeConfig.LeafNodes::tls));
+                Optional.ofNullable(config.leafNodes())
+                        .filter(leafs -> leafs.users().isEmpty())
+                        .map(NodeConfig.LeafNodes::tls));
         return listeners.keySet().stream()
                 .filter(type -> listeners
                         .getOrDefault(type, Optional.empty())

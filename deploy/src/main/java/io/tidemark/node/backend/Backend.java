@@ -1,6 +1,7 @@
 package io.tidemark.node.backend;
 
 import io.tidemark.gateway.Gateway;
+import io.tidemark.gateway.access.ConnectionType;
 import io.tidemark.gateway.api.ApiRouter;
 import io.tidemark.gateway.listener.Tls;
 import io.tidemark.gateway.listener.TlsException;
@@ -184,7 +185,7 @@ public final class Backend implements AutoCloseable {
     private void advertise() {
         if (routes != null && gossipExchange != null) {
             routes.clientsAt(addresses.clients(config, clientPort));
-            gossipExchange.webSocketAt(NodeAddresses.webSocket(config, webSocketPort));
+            gossipExchange.listenersAt(NodeAddresses.webSocket(config, webSocketPort), leafAddress());
             tellClients();
         }
     }
@@ -312,6 +313,18 @@ public final class Backend implements AutoCloseable {
         if (!urls.equals(told) || !webSockets.equals(toldWebSockets)) {
             gateway.connectUrls(urls, webSockets);
         }
+        List<String> leafUrls =
+                new ArrayList<>(gossipExchange().map(GossipExchange::leafUrls).orElse(List.of()));
+        leafUrls.add(NodeAddresses.onHostOf(addresses.route(), leafAddress()));
+        gateway.leafUrls(leafUrls.stream()
+                .filter(url -> !url.isEmpty())
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    private String leafAddress() {
+        return NodeAddresses.leafNodes(config, gateway.port(ConnectionType.LEAFNODE));
     }
 
     private List<String> urls(String own, List<String> others, List<String> told) {

@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ public final class GossipExchange {
 
     private final Map<String, NodeGossip> others = new ConcurrentHashMap<>();
     private volatile String webSocket = "";
+    private volatile String leafNodes = "";
     private volatile boolean isLeaving;
     private long lastNumber;
     private List<Set<?>> links = List.of();
@@ -92,9 +94,10 @@ public final class GossipExchange {
         return !links.equals(before);
     }
 
-    /** Sets this node's {@link NodeGossip#webSocket}. */
-    void webSocketAt(String address) {
-        webSocket = address;
+    /** Sets this node's {@link NodeGossip#webSocket} and {@link NodeGossip#leafNodes}. */
+    void listenersAt(String webSocketAddress, String leafAddress) {
+        webSocket = webSocketAddress;
+        leafNodes = leafAddress;
         sendSoon();
     }
 
@@ -111,18 +114,33 @@ public final class GossipExchange {
 
     /** host:port of the other nodes' WebSocket listeners. */
     List<String> webSocketUrls() {
+        return urls(NodeGossip::webSocket);
+    }
+
+    /** host:port of the leaf node listeners that the other nodes advertise. */
+    List<String> leafUrls() {
+        return urls(NodeGossip::leafNodes);
+    }
+
+    private List<String> urls(Function<NodeGossip, String> listener) {
         List<String> urls = new ArrayList<>();
         for (Announcement other : routes.present()) {
             NodeGossip said = others.get(other.id().node());
-            if (said != null && !said.webSocket().isEmpty()) {
-                urls.add(NodeAddresses.onHostOf(other.routeAddress(), said.webSocket()));
+            if (said != null && !listener.apply(said).isEmpty()) {
+                urls.add(NodeAddresses.onHostOf(other.routeAddress(), listener.apply(said)));
             }
         }
         return urls;
     }
 
     private synchronized Bytes own() {
-        return new NodeGossip(node, serverId, ++lastNumber, webSocket, isLeaving ? Map.of() : connections.limitedHere())
+        return new NodeGossip(
+                        node,
+                        serverId,
+                        ++lastNumber,
+                        webSocket,
+                        leafNodes,
+                        isLeaving ? Map.of() : connections.limitedHere())
                 .encode();
     }
 

@@ -55,8 +55,26 @@ record NodeAddresses(String host, String route) {
         if (webSocket == null || port <= 0) {
             return "";
         }
-        String given = webSocket.advertise().isEmpty() ? webSocket.listen().host() : webSocket.advertise();
-        return webSocket.advertise().matches(PORT) ? given : (isAny(given) ? "" : given) + ":" + port;
+        return advertised(webSocket.listen(), webSocket.advertise(), port);
+    }
+
+    /** Like {@link #webSocket}, for leaf nodes. Also empty with {@code no_advertise}. */
+    static String leafNodes(NodeConfig config, int port) {
+        NodeConfig.LeafNodes leafs = config.leafNodes();
+        return leafs == null
+                        || leafs.listen() == null
+                        || port <= 0
+                        || !leafs.settings().advertises()
+                ? ""
+                : advertised(leafs.listen(), leafs.advertise(), port);
+    }
+
+    private static String advertised(NodeConfig.Listen listen, String advertise, int port) {
+        if (advertise.matches(PORT)) {
+            return advertise;
+        }
+        String host = advertise.isEmpty() ? listen.host() : advertise;
+        return (isAny(host) ? "" : host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
     /** Completes an address of the form :port with the host of {@code other}. */

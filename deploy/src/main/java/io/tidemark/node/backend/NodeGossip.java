@@ -11,14 +11,17 @@ import java.util.stream.Collectors;
  *
  * @param number increases with each gossip message of one server id
  * @param webSocket host:port for WebSocket clients, or :port on the node's route host; empty for none
+ * @param leafNodes the same for leaf nodes
  * @param connections the connection counts of accounts that have a limit, keyed as in {@code AccountConnections}
  */
-public record NodeGossip(String node, String serverId, long number, String webSocket, Map<String, Long> connections) {
+public record NodeGossip(
+        String node, String serverId, long number, String webSocket, String leafNodes, Map<String, Long> connections) {
     public Bytes encode() {
         return Json.object(json -> json.text("node", node)
                 .text("server_id", serverId)
                 .number("number", number)
                 .text("websocket", webSocket)
+                .textIfAny("leafnodes", leafNodes)
                 .numberMapIfAny("connections", connections));
     }
 
@@ -31,6 +34,7 @@ public record NodeGossip(String node, String serverId, long number, String webSo
                 json.text("server_id"),
                 json.number("number", 0),
                 json.text("websocket"),
+                json.text("leafnodes"),
                 counts.names().stream()
                         .collect(Collectors.toMap(account -> account, account -> counts.number(account, 0))));
     }

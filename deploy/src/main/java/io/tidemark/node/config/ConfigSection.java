@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -163,6 +164,11 @@ final class ConfigSection<D> {
             return parseDuration(text());
         }
 
+        /** Like {@link #duration}; empty for zero or less, which selects the default. */
+        Optional<Duration> positiveDuration() {
+            return Optional.of(duration()).filter(given -> given.compareTo(Duration.ZERO) > 0);
+        }
+
         private Duration parseDuration(String text) {
             boolean negative = text.startsWith("-");
             String rest = negative || text.startsWith("+") ? text.substring(1) : text;
@@ -238,6 +244,15 @@ final class ConfigSection<D> {
 
     static <D> Row<D> used(String names, String defaultText, String description, BiConsumer<D, Cell> set) {
         return new Row<>(Support.USED, List.of(names.split("/")), defaultText, description, set);
+    }
+
+    /** For a key that releases ignored whatever its value: an invalid value gives a warning instead of an error. */
+    static <D> Row<D> usedIfValid(String names, String defaultText, String description, BiConsumer<D, Cell> set) {
+        return used(
+                names,
+                defaultText,
+                description,
+                (draft, cell) -> cell.problems().asWarnings(cell.key(), () -> set.accept(draft, cell)));
     }
 
     static <D> Row<D> ignored(String names, String description) {

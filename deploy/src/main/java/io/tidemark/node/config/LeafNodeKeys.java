@@ -3,17 +3,21 @@ package io.tidemark.node.config;
 import static io.tidemark.node.config.ConfigSection.ignored;
 import static io.tidemark.node.config.ConfigSection.refused;
 import static io.tidemark.node.config.ConfigSection.used;
+import static io.tidemark.node.config.ConfigSection.usedIfValid;
 
 import io.tidemark.gateway.listener.LeafSettings;
-import io.tidemark.gateway.session.LeafRemote;
+import io.tidemark.gateway.session.link.LeafRemote;
+import io.tidemark.gateway.wire.LeafCompression;
 import io.tidemark.node.config.ConfigDraft.UserDraft;
 import io.tidemark.node.config.ConfigSection.Cell;
-import io.tidemark.node.config.NodeConfig.HubFiles;
 import io.tidemark.node.config.NodeConfig.Listen;
 import io.tidemark.node.config.TlsKeys.TlsDraft;
+import io.tidemark.node.config.syntax.ConfigValue.NumberValue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,7 @@ final class LeafNodeKeys {
         TlsDraft tls;
 
         final List<LeafRemote> remotes = new ArrayList<>();
-        final List<HubFiles> hubFiles = new ArrayList<>();
+
         final List<UserDraft> users = new ArrayList<>();
         String user = "";
         String password = "";
@@ -38,6 +42,14 @@ final class LeafNodeKeys {
         String account = "";
         String minVersion = "";
         boolean isolatesInterest;
+        boolean advertises = true;
+        LeafCompression compression = LeafCompression.OFF;
+        Optional<Duration> reconnect = Optional.empty();
+        Optional<Duration> dialTimeout = Optional.empty();
+        Optional<Duration> authTimeout = Optional.empty();
+        Optional<Duration> writeDeadline = Optional.empty();
+        Optional<Duration> pingInterval = Optional.empty();
+        int pingMax;
 
         NodeConfig.@Nullable LeafNodes config() {
             if (listen.port() == 0 && remotes.isEmpty()) {
@@ -54,8 +66,17 @@ final class LeafNodeKeys {
                             .toList(),
                     account,
                     remotes,
-                    hubFiles,
-                    new LeafSettings(minVersion, isolatesInterest));
+                    new LeafSettings(minVersion, isolatesInterest, advertises, compression, timing()));
+        }
+
+        private LeafSettings.Timing timing() {
+            return new LeafSettings.Timing(
+                    reconnect.orElse(LeafSettings.Timing.DEFAULT.reconnect()),
+                    dialTimeout.orElse(LeafSettings.Timing.DEFAULT.dialTimeout()),
+                    authTimeout.orElse(null),
+                    writeDeadline.orElse(null),
+                    pingInterval.orElse(null),
+                    pingMax > 0 ? pingMax : null);
         }
 
         private UserDraft single() {
@@ -101,14 +122,15 @@ final class LeafNodeKeys {
                                 "authorization",
                                 "as clients",
                                 "Credentials for incoming leaf nodes: `user` and `password`, an `nkey`, or a list of"
-                                        + " `users`, each with its `account`.",
+                                        + " `users`, each with its `account`. `timeout` limits the login.",
                                 LeafNodeKeys::authorize),
                         used(
                                 "remotes",
                                 "",
                                 "Hubs to which this node connects as a leaf node: `{ url:"
                                         + " nats-leaf://hub:7422, account: …, credentials: … }`.",
-                                (draft, value) -> value.list().forEach(cell -> RemoteKeys.read(cell, draft))),
+                                (draft, value) ->
+                                        value.list().forEach(cell -> draft.remotes.add(RemoteKeys.read(cell)))),
                         used(
                                 "min_version/minimum_version",
                                 "any",
@@ -119,11 +141,41 @@ final class LeafNodeKeys {
                                 "false",
                                 "Tell no leaf node or hub of the subscriptions of other leaf nodes and hubs.",
                                 (draft, value) -> draft.isolatesInterest = value.flag()),
-                        ignored("no_advertise", ""),
-                        ignored("compression", ""),
-                        ignored("reconnect/reconnect_delay/reconnect_interval", ""),
-                        ignored("dial_timeout", ""),
-                        ignored("write_deadline", ""),
+                        usedIfValid(
+                                "no_advertise",
+                                "false",
+                                "Don't advertise this node's address to leaf nodes.",
+                                (draft, value) -> draft.advertises = !value.flag()),
+                        usedIfValid(
+                                "compression",
+                                "off",
+                                "[Compression](#leaf-node-compression) of incoming connections.",
+                                (draft, value) -> draft.compression = CompressionKeys.read(value)),
+                        usedIfValid(
+                                "reconnect/reconnect_delay/reconnect_interval",
+                                "1s",
+                                "Delay before a remote is dialled again, plus a random part of at most 1s.",
+                                (draft, value) -> draft.reconnect = value.positiveDuration()),
+                        usedIfValid(
+                                "dial_timeout",
+                                "5s",
+                                "Timeout for the TCP connection to one address of a remote.",
+                                (draft, value) -> draft.dialTimeout = value.positiveDuration()),
+                        usedIfValid(
+                                "write_deadline",
+                                "as clients",
+                                "Write deadline of leaf node connections.",
+                                (draft, value) -> draft.writeDeadline = value.positiveDuration()),
+                        used(
+                                "+ping_interval",
+                                "as clients",
+                                "Interval of the PINGs that detect a stalled connection.",
+                                (draft, value) -> draft.pingInterval = value.positiveDuration()),
+                        used(
+                                "+ping_max",
+                                "as clients",
+                                "Unanswered PINGs after which a connection is closed.",
+                                (draft, value) -> draft.pingMax = value.count()),
                         ignored("write_timeout", "")));
     }
 
@@ -164,13 +216,20 @@ final class LeafNodeKeys {
                                 draft.users.add(user(cell));
                             }
                         }),
-                        ignored("timeout", ""),
+                        usedIfValid("timeout", "", "", (draft, value) -> draft.authTimeout = seconds(value)),
                         used(
                                 "nkey",
                                 "",
                                 "",
                                 (draft, value) -> draft.nkey = value.isOff() ? "" : AuthorizationKeys.nkey(value)),
                         refused("proxy_required")));
+    }
+
+    /** A plain number is the usual form of an authentication timeout, so it causes no warning. */
+    private static Optional<Duration> seconds(Cell cell) {
+        return cell.value() instanceof NumberValue && cell.count() > 0
+                ? Optional.of(Duration.ofSeconds(cell.count()))
+                : cell.positiveDuration();
     }
 
     private static UserDraft user(Cell cell) {

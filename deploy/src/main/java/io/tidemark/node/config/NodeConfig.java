@@ -1,5 +1,6 @@
 package io.tidemark.node.config;
 
+import java.net.URL;
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
@@ -10,7 +11,7 @@ import io.tidemark.gateway.listener.LeafSettings;
 import io.tidemark.gateway.listener.SyslogSocket;
 import io.tidemark.gateway.listener.TlsSettings;
 import io.tidemark.gateway.listener.WebSocketSettings;
-import io.tidemark.gateway.session.LeafRemote;
+import io.tidemark.gateway.session.link.LeafRemote;
 import io.tidemark.gateway.subject.AccountImports;
 import io.tidemark.meta.image.Templates;
 import io.tidemark.raft.ClusterSecret.Credentials;
@@ -97,7 +98,6 @@ public record NodeConfig(
      * @param users the users that may connect as leaf nodes; if empty, leaf nodes authenticate like clients
      * @param account the account of leaf nodes that need no credentials; empty for the default account
      * @param remotes the hubs to which this node connects
-     * @param hubFiles the files named in the remotes' {@code tls} blocks
      */
     public record LeafNodes(
             @Nullable Listen listen,
@@ -106,20 +106,12 @@ public record NodeConfig(
             List<User> users,
             String account,
             List<LeafRemote> remotes,
-            List<HubFiles> hubFiles,
             LeafSettings settings) {
         public LeafNodes {
             remotes = List.copyOf(remotes);
-            hubFiles = List.copyOf(hubFiles);
             users = List.copyOf(users);
         }
     }
-
-    /** The TLS files of a remote; each is null if it isn't configured. */
-    public record HubFiles(
-            @Nullable Path authorities,
-            @Nullable Path certificate,
-            @Nullable Path key) {}
 
     /**
      * Credentials that apply to one listener only. All are empty if the listener uses the general settings.

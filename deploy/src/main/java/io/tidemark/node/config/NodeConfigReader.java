@@ -64,6 +64,7 @@ final class NodeConfigReader {
                 TlsKeys.block(),
                 WebSocketKeys.block(),
                 LeafNodeKeys.block(),
+                RemoteKeys.block(),
                 JetStreamKeys.block(),
                 JetStreamKeys.limits(),
                 ClusterKeys.block(),

@@ -52,6 +52,18 @@ final class Problems {
                 "interface conversion: interface {} is " + cell.value().typeName() + ", not " + wanted);
     }
 
+    /** Reads a key, and turns its errors into warnings. */
+    void asWarnings(String key, Runnable reading) {
+        int before = mistakes.size();
+        try {
+            reading.run();
+        } finally {
+            List<String> added = mistakes.subList(before, mistakes.size());
+            added.forEach(mistake -> warn("Ignoring an invalid value of \"" + key + "\": " + mistake));
+            added.clear();
+        }
+    }
+
     void warn(String warning) {
         warnings.add(warning);
     }

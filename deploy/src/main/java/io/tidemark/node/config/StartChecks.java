@@ -2,7 +2,7 @@ package io.tidemark.node.config;
 
 import io.tidemark.gateway.access.key.Nkeys;
 import io.tidemark.gateway.route.Routes;
-import io.tidemark.gateway.session.LeafRemote;
+import io.tidemark.gateway.session.link.LeafRemote;
 import io.tidemark.node.config.ConfigDraft.ClusterDraft;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.stream.model.subject.Subject;
@@ -138,8 +138,6 @@ final class StartChecks {
             String account = remote.account();
             if (config.operators() != null && !Nkeys.isAccount(account)) {
                 throw new ConfigException("operator mode requires account nkeys in remotes: \"" + account + "\"");
-            } else if (account.equals(config.authorization().systemAccount())) {
-                throw new ConfigException("a remote for the system account is not supported yet");
             }
             checkAccount(config, account, "leafnode remote");
         }

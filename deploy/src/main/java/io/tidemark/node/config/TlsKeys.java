@@ -183,7 +183,7 @@ final class TlsKeys {
      * Parses {@code handshake_first}: how long to wait for the client's TLS handshake before sending INFO. Zero means
      * no wait, null no limit.
      */
-    private static @Nullable Duration handshakeFirstTimeout(Cell cell) {
+    static @Nullable Duration handshakeFirstTimeout(Cell cell) {
         if (cell.value() instanceof BoolValue bool) {
             return bool.value() ? null : Duration.ZERO;
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.gateway.access.Callout;
-import io.tidemark.gateway.session.LeafRemote.Hub;
+import io.tidemark.gateway.session.link.LeafRemote.Hub;
 import io.tidemark.node.config.syntax.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -434,14 +434,14 @@ class NodeConfigTest {
         assertThat(leafNodes.listen()).isNull();
         assertThat(leafNodes.remotes().get(0).hubs())
                 .containsExactly(
-                        new Hub("hub", 7422, false, "u", "secret"),
-                        new Hub("10.0.0.1", 7000, true, "", ""),
-                        new Hub("hub", 7422, false, "to@ken", ""));
+                        new Hub("hub", 7422, false, "u", "secret", ""),
+                        new Hub("10.0.0.1", 7000, true, "", "", ""),
+                        new Hub("hub", 7422, false, "to@ken", "", ""));
         assertThat(leafNodes.toString()).doesNotContain("secret");
         assertThatThrownBy(() -> read("leafnodes { remotes: [ { url: \"nats-leaf://hub\", account: B } ] }"))
                 .hasMessageContaining("cannot find local account \"B\" specified in leafnode remote");
-        assertThatThrownBy(() -> read("leafnodes { remotes: [ { url: \"ws://hub\" } ] }"))
-                .hasMessageContaining("not supported yet");
+        assertThatThrownBy(() -> read("leafnodes { remotes: [ { urls: ['ws://hub', 'tls://hub'] } ] }"))
+                .hasMessageContaining("can't mix WebSocket URLs");
     }
 
     @Test

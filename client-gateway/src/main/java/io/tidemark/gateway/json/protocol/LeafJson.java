@@ -2,6 +2,7 @@ package io.tidemark.gateway.json.protocol;
 
 import io.tidemark.gateway.json.Json;
 import io.tidemark.gateway.json.JsonObject;
+import io.tidemark.gateway.wire.LeafCompression;
 import io.tidemark.gateway.wire.LeafHello;
 import io.tidemark.gateway.wire.LeafHello.Subjects;
 import io.tidemark.gateway.wire.ServerInfo;
@@ -18,11 +19,9 @@ public final class LeafJson {
     private LeafJson() {}
 
     /**
-     * Writes the argument of INFO: the initial one or, if {@code bound} has an account, the response to CONNECT.
-     *
-     * @param urls the addresses at which this cluster accepts leaf node connections
+     * Writes the argument of INFO: the initial one, an update or, if {@code bound} has an account, the response to CONNECT.
      */
-    public static String info(ServerInfo info, List<String> urls, LeafHello.Bound bound) {
+    public static String info(ServerInfo info, LeafHello.Offer offer, LeafHello.Bound bound) {
         return Json.object(json -> {
                     json.text("server_id", info.identity().serverId())
                             .text("server_name", info.identity().serverName())
@@ -43,7 +42,10 @@ public final class LeafJson {
                             .textIfAny("cluster", info.cluster().name())
                             .textIfAny("domain", info.cluster().domain())
                             .flag("info_on_connect", true)
-                            .texts("leafnode_urls", urls)
+                            // Older leaf nodes recognize the listener by this field, so it is written even if empty.
+                            .texts("leafnode_urls", offer.urls())
+                            .textsIfAny("ws_connect_urls", offer.webSocketUrls())
+                            .text("compression", offer.compression().text())
                             .number("api_lvl", ServerInfo.API_LEVEL);
                     if (!bound.account().isEmpty()) {
                         json.flag("connect_info", true).text("remote_account", bound.account());
@@ -65,11 +67,11 @@ public final class LeafJson {
      * Writes the argument of CONNECT when this node is the leaf.
      *
      * @param denied the subjects that this node doesn't want to receive
-     * @param login writes the credentials
+     * @param options writes the credentials and the options of the remote
      */
-    public static String connect(ServerInfo info, String account, List<String> denied, Consumer<Json> login) {
+    public static String connect(ServerInfo info, String account, List<String> denied, Consumer<Json> options) {
         return Json.object(json -> {
-                    login.accept(json);
+                    options.accept(json);
                     json.text("version", info.identity().version())
                             .text("server_id", info.identity().serverId())
                             .textIfAny("domain", info.cluster().domain())
@@ -99,6 +101,12 @@ public final class LeafJson {
                         json.flag("info_on_connect"),
                         json.flag("connect_info"),
                         json.fields().containsKey("leafnode_urls"),
+                        new LeafHello.Offer(
+                                json.texts("leafnode_urls"),
+                                json.texts("ws_connect_urls"),
+                                LeafCompression.Mode.of(json.text("compression"))
+                                        .orElse(LeafCompression.Mode.OFF)),
+                        json.flag("isolate"),
                         json.texts("deny_pub"),
                         new LeafHello.Bound(
                                 json.text("remote_account"),
