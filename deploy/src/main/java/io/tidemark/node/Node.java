@@ -16,6 +16,7 @@ import io.tidemark.node.backend.NoStreams;
 import io.tidemark.node.backend.Readiness;
 import io.tidemark.node.backend.StoreStack;
 import io.tidemark.node.config.NodeConfig;
+import io.tidemark.node.config.StandaloneLeaf;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.node.monitor.AccountTraffic;
 import io.tidemark.node.monitor.HealthEndpoint;
@@ -142,6 +143,7 @@ final class Node implements AutoCloseable {
         }
         if (config.jetStream().enabled()) {
             announceStore();
+            markStore();
         }
         access.serve(config, facts, gateway);
         gateway.streamsThrough(new NoStreams());
@@ -337,9 +339,11 @@ final class Node implements AutoCloseable {
         LOG.info("  Version:  {}", ApiLevel.SERVER_VERSION);
         LOG.info("  Git:      [tidemark]");
         LOG.info("  Tidemark: {}, Java {}", Version.text(), Runtime.version());
-        NodeConfig.Cluster cluster = config.cluster();
-        if (cluster != null) {
-            LOG.info("  Cluster:  {}", cluster.name());
+        if (!config.clusterName().isEmpty()) {
+            LOG.info(
+                    "  Cluster:  {}{}",
+                    config.clusterName(),
+                    config.cluster() == null ? " (name only: set cluster.port to accept routes)" : "");
         }
         LOG.info("  Name:     {}", facts.serverName());
         if (config.jetStream().enabled()) {
@@ -353,6 +357,14 @@ final class Node implements AutoCloseable {
         config.warnings().forEach(LOG::warn);
         if (facts.hasPlainPasswords()) {
             LOG.warn("Plaintext passwords detected, use nkeys or bcrypt");
+        }
+    }
+
+    private void markStore() {
+        try {
+            StandaloneLeaf.mark(config);
+        } catch (IOException failed) {
+            throw new StartException("Could not write to the store directory: " + failed, failed);
         }
     }
 

@@ -53,7 +53,11 @@ final class Reload {
         fixed("LeafNode", Reload::leafNodeListener);
         fixed("SystemAccount", config -> config.authorization().systemAccount());
         fixed("TrustedOperators", Reload::trust);
-        fixed("Cluster", Reload::fixedOfCluster);
+        fixed(
+                "Cluster",
+                config -> config.cluster() == null && !config.clusterName().isEmpty()
+                        ? config.clusterName()
+                        : fixedOfCluster(config));
         fixed("Cluster.Routes (hosts that TLS without ca_file trusts)", Reload::trustedHosts);
         fixed("JsAccDefaultDomain", NodeConfig::defaultDomains);
         fixed("JetStream", Reload::fixedOfStore);

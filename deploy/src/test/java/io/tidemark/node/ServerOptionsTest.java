@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.gateway.access.jwt.TrustedOperators;
 import io.tidemark.gateway.access.key.SigningKey;
 import io.tidemark.gateway.listener.HubTls;
-import io.tidemark.node.config.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,74 +17,15 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Properties;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effect of top-level keys on running nodes, also at a reload. */
-class ServerOptionsTest {
+class ServerOptionsTest extends ConfiguredNodes {
     private static final String PROXY = "PROXY TCP4 192.0.2.1 192.0.2.2 7 4222\r\n";
-    private static final Path TLS = Path.of("..", "client-gateway", "src", "test", "resources", "tls");
-    private static final String CERTIFICATE =
-            "cert_file: '%1$s/server.pem', key_file: '%1$s/server.key'".formatted(TLS);
-    private static final String LEAF_LISTENER = "leafnodes { listen: '127.0.0.1:-1' }\n";
-
-    @TempDir
-    Path directory;
-
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
-        }
-    }
-
-    private Node start(String text) throws IOException {
-        Path home = Files.createDirectory(directory.resolve("n" + opened.size()));
-        Path file = Files.writeString(home.resolve("node.conf"), text);
-        CommandLine line = CommandLine.parse(
-                "-c=" + file,
-                "-a=127.0.0.1",
-                "-p=-1",
-                "-n=" + home.getFileName(),
-                "-sd=" + home,
-                "-ports_file_dir=" + home);
-        Node node = new Node(Main.read(line), () -> Main.read(line));
-        opened.push(node);
-        node.start();
-        return node;
-    }
-
-    private static String reload(Node node, String old, String changed) throws IOException {
-        Path file = Objects.requireNonNull(node.config().files().config());
-        Files.writeString(file, Files.readString(file).replace(old, changed));
-        return node.reload().orElse("applied");
-    }
-
-    private RawClient connect(Node node, String options) throws IOException {
-        RawClient client = new RawClient(node.clientPort(), options);
-        opened.push(client);
-        return client;
-    }
-
-    private static String remote(Node hub) throws IOException {
-        Path ports = Objects.requireNonNull(hub.config().files().portsDirectory())
-                .resolve(Main.PROGRAM + "_" + ProcessHandle.current().pid() + ".ports");
-        return "url: " + Files.readString(ports).replaceAll("(?s).*\"leaf\\w*\":\\[(\"[^\"]+\").*", "$1");
-    }
-
-    private static int leafPort(Node hub) throws IOException {
-        return Integer.parseInt(remote(hub).replaceAll(".*:|\"", ""));
-    }
 
     private Socket dial(Node node, String first) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.clientPort());
@@ -97,22 +37,6 @@ class ServerOptionsTest {
 
     private static BufferedReader lines(Socket socket) throws IOException {
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-    }
-
-    /** Publishes until a subscriber of the subject is known to the node. */
-    private void awaitInterest(Node node, String subject) throws IOException {
-        RawClient client = connect(node, "{\"verbose\":false,\"headers\":true,\"no_responders\":true}");
-        client.subscribe("probe");
-        await().atMost(Program.TIMEOUT).until(() -> hasInterest(client, subject));
-    }
-
-    private static boolean hasInterest(RawClient client, String subject) throws IOException {
-        client.send("PUB " + subject + " probe 0\r\n\r\nPING\r\n");
-        boolean hasResponders = true;
-        for (String line = client.line(); !line.equals("PONG"); line = client.line()) {
-            hasResponders &= !line.startsWith("NATS/1.0 503");
-        }
-        return hasResponders;
     }
 
     @ParameterizedTest

@@ -64,14 +64,14 @@ public final class AccessControl {
     }
 
     private CalloutService service(NodeConfig config, NodeFacts facts) {
-        NodeConfig.Cluster cluster = config.cluster();
+
         return new CalloutService(
                 facts.id(),
                 facts.exchange(),
                 server -> server.text("name", facts.serverName())
                         .text("host", config.client().host())
                         .text("version", ApiLevel.SERVER_VERSION)
-                        .textIfAny("cluster", cluster == null ? "" : cluster.name()),
+                        .textIfAny("cluster", config.clusterName()),
                 this::ask,
                 AccessControl::now);
     }

@@ -38,7 +38,7 @@ public final class GatewaySettings {
 
     /** Throws {@link TlsException} if a certificate can't be used. */
     public static GatewayConfig of(NodeConfig config, NodeFacts facts, AccessControl access) {
-        NodeConfig.Cluster cluster = config.cluster();
+
         return new GatewayConfig(
                 listenerSpecs(config),
                 GatewayConfig.DEFAULT_EVENT_LOOPS,
@@ -49,7 +49,7 @@ public final class GatewaySettings {
                         Version.word(),
                         "java" + Runtime.version().feature()),
                 facts.exchange().publicKey(),
-                cluster == null ? "" : cluster.name(),
+                config.clusterName(),
                 config.jetStream().domain(),
                 config.jetStream().enabled(),
                 sessions(config, access));

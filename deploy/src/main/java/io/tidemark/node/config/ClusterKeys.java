@@ -28,17 +28,17 @@ final class ClusterKeys {
                                 "listen",
                                 "0.0.0.0:6222",
                                 "Host and port for route connections from other nodes.",
-                                (draft, value) -> draft.listen = Addresses.read(value, draft.listen.host())),
+                                (draft, value) -> draft.listenAt(Addresses.read(value, draft.listen.host()))),
                         used(
                                 "host/net",
                                 "0.0.0.0",
                                 "Host for route connections.",
-                                (draft, value) -> draft.listen = new Listen(value.text(), draft.listen.port())),
+                                (draft, value) -> draft.listenAt(new Listen(value.text(), draft.listen.port()))),
                         used(
                                 "port",
                                 "6222",
                                 "Port for route connections.",
-                                (draft, value) -> draft.listen = new Listen(draft.listen.host(), value.count())),
+                                (draft, value) -> draft.listenAt(new Listen(draft.listen.host(), value.count()))),
                         used("routes", "none", "Route URLs of the other nodes.", (draft, value) -> {
                             for (Cell route : value.list()) {
                                 draft.routes.add(

@@ -150,6 +150,7 @@ final class ConfigDraft {
     static final class ClusterDraft {
         String name = "";
         Listen listen = new Listen("0.0.0.0", 6222);
+        boolean listenGiven;
         String advertise = "";
         final List<String> routes = new ArrayList<>();
         int raftPort;
@@ -163,6 +164,23 @@ final class ConfigDraft {
 
         /** The credentials in the route URLs. */
         final Set<Credentials> routeCredentials = new LinkedHashSet<>();
+
+        void listenAt(Listen address) {
+            listen = address;
+            listenGiven = true;
+        }
+
+        boolean hasOnlyName() {
+            return !name.isEmpty()
+                    && !listenGiven
+                    && advertise.isEmpty()
+                    && routes.isEmpty()
+                    && raftPort == 0
+                    && initialMembers.isEmpty()
+                    && user.isEmpty()
+                    && password.isEmpty()
+                    && tls == null;
+        }
 
         /**
          * The credentials accepted from other nodes. Without an {@code authorization} block, a node also links to nodes

@@ -91,7 +91,7 @@ final class FlagOverrides {
     private void cluster(ConfigDraft draft) {
         text("cluster", value -> {
             String address = value.replaceFirst("^[a-z-]+://", "").replaceFirst("^[^@]*@", "");
-            draft.cluster().listen = Addresses.parse(cell("cluster", value), address, "0.0.0.0");
+            draft.cluster().listenAt(Addresses.parse(cell("cluster", value), address, "0.0.0.0"));
             Credentials given =
                     Addresses.credentials(cell("cluster", value), value).orElse(Credentials.NONE);
             draft.cluster().user = given.user();

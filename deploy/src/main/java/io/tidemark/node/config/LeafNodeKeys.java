@@ -42,6 +42,7 @@ final class LeafNodeKeys {
         String account = "";
         String minVersion = "";
         boolean isolatesInterest;
+        boolean remotesGiven;
         boolean advertises = true;
         LeafCompression compression = LeafCompression.OFF;
         Optional<Duration> reconnect = Optional.empty();
@@ -129,8 +130,10 @@ final class LeafNodeKeys {
                                 "",
                                 "Hubs to which this node connects as a leaf node: `{ url:"
                                         + " nats-leaf://hub:7422, account: …, credentials: … }`.",
-                                (draft, value) ->
-                                        value.list().forEach(cell -> draft.remotes.add(RemoteKeys.read(cell)))),
+                                (draft, value) -> {
+                                    draft.remotesGiven = true;
+                                    value.list().forEach(cell -> draft.remotes.add(RemoteKeys.read(cell)));
+                                }),
                         used(
                                 "min_version/minimum_version",
                                 "any",

@@ -1,6 +1,5 @@
 package io.tidemark.node.config;
 
-import java.net.URL;
 import io.tidemark.gateway.access.AccountOutline;
 import io.tidemark.gateway.access.Callout;
 import io.tidemark.gateway.access.ClientLimits;
@@ -29,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param serverName empty if none was given
  * @param monitor null if monitoring is off
  * @param defaultDomains the JetStream domain that serves an account, by account
+ * @param clusterName empty for none; a {@link StandaloneLeaf} has one too
  * @param cluster null for a standalone node
  * @param warnings about settings that were accepted but have no effect; logged at startup
  */
@@ -51,6 +51,7 @@ public record NodeConfig(
         JetStream jetStream,
         Map<String, String> defaultDomains,
         Templates templates,
+        String clusterName,
         @Nullable Cluster cluster,
         List<String> warnings) {
     public NodeConfig {

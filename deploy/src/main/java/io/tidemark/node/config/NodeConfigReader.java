@@ -48,7 +48,7 @@ final class NodeConfigReader {
                 new NodeConfig.Files(
                         file == null ? null : Path.of(file), digest, reader.draft.pidFile, reader.draft.portsDirectory),
                 TemplateKeys.of(reader.draft, problems),
-                problems.warnings());
+                problems);
         StartChecks.ofConfig(config, reader.draft);
         return config;
     }
@@ -80,7 +80,7 @@ final class NodeConfigReader {
         }
     }
 
-    private NodeConfig config(NodeConfig.Files files, Templates templates, List<String> warnings) {
+    private NodeConfig config(NodeConfig.Files files, Templates templates, Problems problems) {
         Integer monitorPort = draft.monitorPort;
         Listen monitor = monitorPort == null || monitorPort == 0
                 ? null
@@ -120,8 +120,9 @@ final class NodeConfigReader {
                 jetStream(),
                 draft.defaultDomains,
                 templates,
-                cluster(),
-                warnings);
+                draft.cluster == null ? "" : draft.cluster.name,
+                StandaloneLeaf.isConfigured(draft, jetStream(), problems) ? null : cluster(),
+                problems.warnings());
     }
 
     /**

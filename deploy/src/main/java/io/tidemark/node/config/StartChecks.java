@@ -3,7 +3,6 @@ package io.tidemark.node.config;
 import io.tidemark.gateway.access.key.Nkeys;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.session.link.LeafRemote;
-import io.tidemark.node.config.ConfigDraft.ClusterDraft;
 import io.tidemark.node.config.syntax.ConfigException;
 import io.tidemark.stream.model.subject.Subject;
 import java.util.HashSet;
@@ -76,12 +75,12 @@ final class StartChecks {
                 && draft.webSocket.tls == null) {
             throw new ConfigException("websocket requires TLS configuration");
         }
-        ClusterDraft cluster = draft.cluster;
+        NodeConfig.Cluster cluster = config.cluster();
         if (cluster != null && draft.jetStream.enabled) {
             if (draft.serverName.isEmpty()) {
                 throw new ConfigException("jetstream cluster requires `server_name` to be set");
             }
-            if (cluster.name.isEmpty()) {
+            if (cluster.name().isEmpty()) {
                 throw new ConfigException("jetstream cluster requires `cluster.name` to be set");
             }
         }

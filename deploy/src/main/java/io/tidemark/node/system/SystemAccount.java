@@ -54,12 +54,12 @@ public final class SystemAccount implements SessionListener, AutoCloseable {
             MonitoringEndpoints endpoints,
             Supplier<Optional<String>> reload) {
         NodeConfig config = configured.get();
-        NodeConfig.Cluster cluster = config.cluster();
+
         ServerIdentity server = new ServerIdentity(
                 facts.serverName(),
                 facts.serverId(),
                 config.client().host(),
-                cluster == null ? "" : cluster.name(),
+                config.clusterName(),
                 config.jetStream().domain());
         SystemMessages messages = new SystemMessages(
                 gateway,

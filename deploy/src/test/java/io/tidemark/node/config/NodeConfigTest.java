@@ -449,4 +449,23 @@ class NodeConfigTest {
         assertThatThrownBy(() -> read("authorization { users: [{user: a, password: b}] }\nno_auth_user: c"))
                 .hasMessageContaining("no_auth_user: \"c\"");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cluster { name: c }",
+                "cluster { name: c, port: 6222 }, leafnodes { remotes: [{ url: hub }] }",
+                "cluster { name: c, routes: [other] }, leafnodes { remotes: [{ url: hub }] }"
+            })
+    void aNodeThatMayFormAClusterKeepsItsRoutePort(String text) throws IOException {
+        assertThat(Objects.requireNonNull(read(text).cluster()).listen().port()).isEqualTo(6222);
+    }
+
+    @Test
+    void anInvalidValueOfALeafKeyThatReleasesIgnoredIsAWarning() throws IOException {
+        assertThat(read("leafnodes { port: 1, compression: gzip }").warnings())
+                .singleElement()
+                .asString()
+                .contains("unsupported compression mode \"gzip\"");
+    }
 }

@@ -1,14 +1,14 @@
 package io.tidemark.gateway.session.link;
 
-import io.netty.handler.ssl.SslHandler;
-import io.netty.channel.ChannelPipeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.compression.DecompressionException;
+import io.netty.handler.ssl.SslHandler;
 import io.tidemark.gateway.wire.S2Block;
 import io.tidemark.gateway.wire.S2Frames;
 import java.util.zip.DataFormatException;
