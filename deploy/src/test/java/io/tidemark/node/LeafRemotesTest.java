@@ -201,10 +201,16 @@ class LeafRemotesTest extends ConfiguredNodes {
     }
 
     private Peer upgrade(Node hub) throws IOException {
-        return dial(hub.webSocketPort())
-                .send("GET /leafnode HTTP/1.1\r\nHost: hub\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                        + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n"
-                        + "Nats-No-Masking: true\r\n\r\n");
+        return dial(hub.webSocketPort()).send("""
+            GET /leafnode HTTP/1.1\r
+            Host: hub\r
+            Upgrade: websocket\r
+            Connection: Upgrade\r
+            Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
+            Sec-WebSocket-Version: 13\r
+            Nats-No-Masking: true\r
+            \r
+            """);
     }
 
     @Test

@@ -93,7 +93,7 @@ final class HubLink {
                 current.cancel();
                 current = null;
             }
-        } else if (!isBusy && loop.nanoTime() - notBefore >= 0) {
+        } else if (!isBusy && !loop.eventLoop().isShuttingDown() && loop.nanoTime() - notBefore >= 0) {
             isBusy = true;
             CompletableFuture.supplyAsync(this::prepare)
                     .whenCompleteAsync(
@@ -103,7 +103,7 @@ final class HubLink {
                                             Objects.requireNonNullElse(failure.getCause(), failure)
                                                     .getMessage(),
                                             Duration.ZERO);
-                                } else if (!isStopped) {
+                                } else if (!isStopped && !loop.eventLoop().isShuttingDown()) {
                                     dial(attempt);
                                 }
                             },
