@@ -64,7 +64,7 @@ public final class Assignments {
     /** A copy of the stream whose only consumer has that name. */
     public static StreamAssignment with(StreamAssignment stream, String consumer) {
         ConsumerConfig config = ((Checked.Accepted<ConsumerConfig>) ConsumerConfigRules.complete(
-                        new ConsumerConfigRequest(ConsumerConfigRequest.EMPTY, "", "", false, false, List.of())
+                        new ConsumerConfigRequest(ConsumerConfigRequest.EMPTY, "", "", false, false, false)
                                 .named(consumer),
                         stream.config(),
                         CLUSTER,

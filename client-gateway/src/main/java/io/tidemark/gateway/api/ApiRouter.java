@@ -23,7 +23,6 @@ import io.tidemark.meta.image.StreamId;
 import io.tidemark.meta.recovery.proto.RecoveryProto.Report;
 import io.tidemark.meta.recovery.proto.RecoveryProto.Request;
 import io.tidemark.raft.UnavailableException;
-import io.tidemark.storage.Bytes;
 import io.tidemark.stream.model.ApiLevel;
 import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.config.DesiredConsumer;
@@ -452,16 +451,16 @@ public final class ApiRouter {
             return;
         }
         counters.count(call.account(), answer.failed());
-        reply(call.request(), answer.json());
+        reply(call.request(), answer);
         if (answer.audited()) {
             advisories.apiAudit(call.request(), answer.json());
         }
         answer.then().run();
     }
 
-    private void reply(ApiRequest request, Bytes json) {
+    private void reply(ApiRequest request, ApiResponse answer) {
         if (!request.reply().isEmpty()) {
-            services.replies().reply(request.account(), request.reply(), Bytes.EMPTY, json);
+            services.replies().reply(request.account(), request.reply(), answer.headers(), answer.json());
         }
     }
 

@@ -19,6 +19,7 @@ import io.tidemark.gateway.json.api.ConsumerResetRequestJson;
 import io.tidemark.gateway.json.api.ConsumerUnpinRequestJson;
 import io.tidemark.gateway.json.api.PagedRequestJson;
 import io.tidemark.gateway.json.api.PullRequestJson;
+import io.tidemark.gateway.sourcing.StreamIdentity;
 import io.tidemark.gateway.wire.RandomName;
 import io.tidemark.meta.command.MetaCommand.PutConsumer.Action;
 import io.tidemark.meta.command.MetaReply;
@@ -27,6 +28,8 @@ import io.tidemark.meta.image.StreamId;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.storage.Bytes;
 import io.tidemark.stream.command.FrameOperation;
+import io.tidemark.stream.command.StreamCommand;
+import io.tidemark.stream.command.StreamReply;
 import io.tidemark.stream.command.StreamReply.FrameOutcome;
 import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.Pull;
@@ -42,6 +45,9 @@ import io.tidemark.stream.model.config.ConsumerConfig;
 import io.tidemark.stream.model.config.ConsumerConfigRequest;
 import io.tidemark.stream.model.config.ConsumerConfigRules;
 import io.tidemark.stream.model.config.DesiredConsumer;
+import io.tidemark.stream.model.config.SourcingConsumer;
+import io.tidemark.stream.model.config.StreamConfig;
+import io.tidemark.stream.model.message.HeaderBlock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,6 +234,10 @@ final class ConsumerApi {
     CompletableFuture<ApiResponse> reset(ApiCall call) {
         return known(call)
                 .map(found -> call.with(ConsumerResetRequestJson.read(call.body()), first -> reset(call, found, first))
+                        .thenApply(
+                                response -> HeaderBlock.value(call.request().headers(), StreamIdentity.HEADER) == null
+                                        ? response
+                                        : response.withHeader(StreamIdentity.HEADER, StreamIdentity.of(found.stream())))
                         .thenApply(ApiResponse::unaudited))
                 .orElse(CompletableFuture.completedFuture(ApiResponse.SILENCE));
     }
@@ -313,24 +323,96 @@ final class ConsumerApi {
             }
             ConsumerConfigRequest named =
                     name.isEmpty() ? request.config() : request.config().named(name);
-            int replicas = named.raw().replicas();
-            AccountLimits limits =
-                    call.limits().of(replicas > 0 ? replicas : stream.config().replicas());
-            if (limits == null) {
-                return call.refused(JetStreamApiError.NO_LIMITS);
-            }
-            Checked<ConsumerConfig> completed = ConsumerConfigRules.complete(
-                    named, stream.config(), limits.server(), RandomName.of(GENERATED_NAME_LENGTH));
-            return call.with(
-                    completed,
-                    config -> put(
-                            call,
-                            stream.id(),
-                            config,
-                            request.action(),
-                            services.accounts().maxConsumers(limits, stream.config()),
-                            MAX_ATTEMPTS));
+            return named.sourcing()
+                    ? createForCopy(call, stream, named, request.action())
+                    : create(call, stream, named, request.action());
         });
+    }
+
+    /**
+     * Creates the consumer of another server's mirror or source, which always asks for a direct consumer with the same
+     * name. A stream that retains by acks gets a durable one instead, which each further request resets to its ack floor.
+     */
+    private CompletableFuture<ApiResponse> createForCopy(
+            ApiCall call, StreamAssignment stream, ConsumerConfigRequest request, Action action) {
+        String identity = StreamIdentity.of(stream);
+        String expected = HeaderBlock.value(call.request().headers(), StreamIdentity.HEADER);
+        if (expected != null && !expected.isEmpty() && !expected.equals(identity)) {
+            return refuseIdentity(call, stream);
+        }
+        String name = request.raw().name();
+        DesiredConsumer present = stream.consumers().get(name);
+        CompletableFuture<ApiResponse> response;
+        if (!request.raw().direct() || name.isEmpty()) {
+            response = create(call, stream, request, action);
+        } else if (present != null && SourcingConsumer.isSourcing(present.config())) {
+            response = create(
+                            call,
+                            stream,
+                            SourcingConsumer.durable(request, present.config().start()),
+                            action)
+                    .thenCompose(updated -> updated.failed()
+                            ? CompletableFuture.completedFuture(updated)
+                            : resetToAckFloor(call, stream, present));
+        } else if (stream.config().retention() == StreamConfig.Retention.LIMITS) {
+            response = create(call, stream, request.named(name + "-" + RandomName.of(GENERATED_NAME_LENGTH)), action);
+        } else {
+            response = create(
+                    call,
+                    stream,
+                    SourcingConsumer.durable(request, request.raw().start()),
+                    action);
+        }
+        return response.thenApply(answer -> answer.withHeader(StreamIdentity.HEADER, identity));
+    }
+
+    /** The copy starts again after this refusal, so it must not come from an outdated meta image. */
+    private CompletableFuture<ApiResponse> refuseIdentity(ApiCall call, StreamAssignment stream) {
+        return services.meta()
+                .caughtUp()
+                .thenApply(
+                        revision -> services.meta().image().stream(stream.id()).isPresent()
+                                ? call.failure(JetStreamApiError.CONSUMER_STREAM_IDENTITY_MISMATCH.with(
+                                        StreamIdentity.of(stream)))
+                                : call.failure(JetStreamApiError.SYSTEM_UNAVAILABLE));
+    }
+
+    private CompletableFuture<ApiResponse> resetToAckFloor(
+            ApiCall call, StreamAssignment stream, DesiredConsumer consumer) {
+        return services.streams()
+                .ask(
+                        new StreamRequest.Propose(
+                                stream.number(), new StreamCommand.ResetConsumer(consumer.id(), 0, 0)),
+                        StatusFetcher.DEADLINE)
+                .thenCompose(reset ->
+                        reset instanceof StreamResponse.Replied replied && replied.reply() instanceof StreamReply.Done
+                                ? descriptions.consumer(
+                                        stream.number(),
+                                        consumer.revision(),
+                                        consumer.config().name())
+                                : CompletableFuture.completedFuture(reset))
+                .thenApply(response -> described(call, response));
+    }
+
+    private CompletableFuture<ApiResponse> create(
+            ApiCall call, StreamAssignment stream, ConsumerConfigRequest named, Action action) {
+        int replicas = named.raw().replicas();
+        AccountLimits limits =
+                call.limits().of(replicas > 0 ? replicas : stream.config().replicas());
+        if (limits == null) {
+            return call.refused(JetStreamApiError.NO_LIMITS);
+        }
+        Checked<ConsumerConfig> completed = ConsumerConfigRules.complete(
+                named, stream.config(), limits.server(), RandomName.of(GENERATED_NAME_LENGTH));
+        return call.with(
+                completed,
+                config -> put(
+                        call,
+                        stream.id(),
+                        config,
+                        action,
+                        services.accounts().maxConsumers(limits, stream.config()),
+                        MAX_ATTEMPTS));
     }
 
     /** True if the update changes the deliver subject of a push consumer that has subscribers, which isn't allowed. */

@@ -1,6 +1,5 @@
 package io.tidemark.gateway.sourcing;
 
-import io.tidemark.gateway.json.GoTime;
 import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.meta.image.MetaImage.StreamAssignment;
@@ -10,7 +9,6 @@ import io.tidemark.stream.command.StreamRequest;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.Messages;
-import io.tidemark.stream.model.ShortHash;
 import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.config.DesiredConsumer;
 import io.tidemark.stream.model.config.StreamConfig;
@@ -30,6 +28,7 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
     private final SubjectRouter router;
     private final SourceResolver names;
     private final Leaders leaders;
+    private final BufferBudget budget = new BufferBudget(Runtime.getRuntime().maxMemory() / 8);
 
     /** Sends a request to the leader of its stream. */
     public interface Leaders {
@@ -59,7 +58,12 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
     /** Returns the origin, read through the consumer that {@code consumers} provides. */
     Origin delivered(String account, StreamSource source, ConsumerSource.Consumers consumers) {
         return new ConsumerSource(
-                () -> find(account, source), consumers, selector -> read(account, source, selector), router, leaders);
+                () -> find(account, source),
+                consumers,
+                selector -> read(account, source, selector),
+                router,
+                leaders,
+                budget);
     }
 
     /**
@@ -80,6 +84,10 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
             throw new IllegalStateException("consumer " + consumer.name() + " delivers to " + subject);
         }
         return found;
+    }
+
+    BufferBudget budget() {
+        return budget;
     }
 
     /** Finds the origin stream. Throws {@link IllegalStateException} with the reason if there is none. */
@@ -110,7 +118,7 @@ public final class NamedStreams implements SourceStreams, StreamCommandSender {
     }
 
     static Page page(StreamAssignment origin, Messages messages) {
-        return new Page(messages, ShortHash.of(GoTime.format(origin.createdAtNanos())), origin.createdAtNanos());
+        return new Page(messages, StreamIdentity.of(origin), origin.createdAtNanos());
     }
 
     @Override

@@ -35,12 +35,21 @@ final class SourceResolver {
         StreamSource.External external = source.external();
         Optional<StreamAssignment> found = external == null
                 ? image.stream(account, source.name())
-                : findExported(image, account, external.api(), source);
+                : findExported(account, external.api(), source)
+                        .flatMap(exported -> image.stream(exported.account, exported.stream));
         return found.orElseThrow(() -> new IllegalStateException("stream not found"));
     }
 
+    /** Whether the source has an API prefix that doesn't lead to this cluster's API. */
+    boolean isRemote(String account, StreamSource source) {
+        StreamSource.External external = source.external();
+        return external != null && findExported(account, external.api(), source).isEmpty();
+    }
+
+    private record Exported(String account, String stream) {}
+
     /** The export must allow the API verb for this stream, with this filter or consumer. */
-    private Optional<StreamAssignment> findExported(MetaImage image, String account, String api, StreamSource source) {
+    private Optional<Exported> findExported(String account, String api, StreamSource source) {
         for (Request request : requests(source)) {
             Destination end = router.destination(
                     account, api + "." + request.verb + source.name() + request.name + request.filter);
@@ -51,12 +60,12 @@ final class SourceResolver {
                             .split("\\.", 3);
                     if (request.isAllowedBy(
                             tokens.length > 1 ? "." + tokens[1] : "", tokens.length > 2 ? "." + tokens[2] : "")) {
-                        return image.stream(end.account(), tokens[0]);
+                        return Optional.of(new Exported(end.account(), tokens[0]));
                     }
                 }
             }
         }
-        throw new IllegalStateException("no account offers its API as \"" + api + "\"");
+        return Optional.empty();
     }
 
     /**

@@ -33,14 +33,17 @@ public final class SourcingConsumers implements SourceStreams {
     private static final Logger LOG = LoggerFactory.getLogger(SourcingConsumers.class);
 
     private final NamedStreams streams;
+    private final RemoteOrigins remotes;
     private final MetaGroup meta;
     private final ServerLimits limits;
     private final String domain;
     private Streams known = Streams.NONE;
 
     /** @param domain this server's JetStream domain; empty for none */
-    public SourcingConsumers(NamedStreams streams, MetaGroup meta, ServerLimits limits, String domain) {
+    public SourcingConsumers(
+            NamedStreams streams, RemoteOrigins remotes, MetaGroup meta, ServerLimits limits, String domain) {
         this.streams = streams;
+        this.remotes = remotes;
         this.meta = meta;
         this.limits = limits;
         this.domain = domain;
@@ -51,6 +54,12 @@ public final class SourcingConsumers implements SourceStreams {
 
     @Override
     public Origin open(String account, StreamConfig copy, StreamSource source) {
+        return source.external() == null
+                ? openLocal(account, copy, source)
+                : remotes.open(account, copy, source, streams.budget(), () -> openLocal(account, copy, source));
+    }
+
+    private Origin openLocal(String account, StreamConfig copy, StreamSource source) {
         Origin plain = streams.open(account, copy, source);
         if (source.consumer() != null) {
             return plain;
@@ -150,10 +159,10 @@ public final class SourcingConsumers implements SourceStreams {
             if (before != null
                     && (now == null
                             || !now.config().origins().equals(before.config().origins()))) {
-                before.config()
-                        .origins()
-                        .all()
-                        .forEach(source -> release(new Need(before.account(), before.config(), source), image));
+                for (StreamSource source : before.config().origins().all()) {
+                    release(new Need(before.account(), before.config(), source), image);
+                    remotes.release(before.account(), before.config(), source);
+                }
             }
         }
         known = image.streams();

@@ -20,6 +20,7 @@ import io.tidemark.gateway.api.template.TemplateStreams;
 import io.tidemark.gateway.route.RouteService;
 import io.tidemark.gateway.route.Routes;
 import io.tidemark.gateway.sourcing.NamedStreams;
+import io.tidemark.gateway.sourcing.RemoteOrigins;
 import io.tidemark.gateway.sourcing.SourcingConsumers;
 import io.tidemark.meta.MetaGroup;
 import io.tidemark.meta.MetaLink;
@@ -177,8 +178,10 @@ public final class StoreStack implements AutoCloseable {
                 System::nanoTime);
         NamedStreams others = new NamedStreams(
                 meta::image, gateway.router(), config.jetStream().domain(), this::askLeader);
+        RemoteOrigins remotes = new RemoteOrigins(
+                meta::image, gateway.router(), config.jetStream().domain(), timer);
         SourcingConsumers origins = new SourcingConsumers(
-                others, meta, serverLimits(), config.jetStream().domain());
+                others, remotes, meta, serverLimits(), config.jetStream().domain());
         meta.watch(origins::update);
         GroupRuntime runtime = new GroupRuntime(
                 streamThreads,

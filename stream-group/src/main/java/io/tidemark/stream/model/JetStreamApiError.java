@@ -194,6 +194,7 @@ public enum JetStreamApiError {
     CONSUMER_FLOW_ACKS_WITH_MAX_DELIVER(400, 10222, "flow control ack policy requires unset max deliver"),
     SCHEDULE_TIME_ZONE_INVALID(400, 10223, "message schedules time zone is invalid"),
     RESCUE_NOT_APPLIED(400, 10224, "JetStream system rescue not applied: {detail}"),
+    CONSUMER_STREAM_IDENTITY_MISMATCH(400, 10225, "consumer's stream identity does not match: {detail}"),
     RECONFIGURATION_IN_PROGRESS(400, 10226, "stream reconfiguration already in progress"),
     STREAM_SOURCE_NOT_ALLOWED(400, 10227, "message stream source header is not allowed");
 

@@ -29,11 +29,25 @@ public interface SourceStreams {
         default void close() {}
     }
 
+    /** Fails a read if an origin without an identity uses its sequences again. The reader must forget its position. */
+    final class SequencesReused extends IllegalStateException {
+        public SequencesReused() {
+            super("the origin was recreated or has lost messages");
+        }
+    }
+
     /**
      * A page of messages, and the identity of the stream it was read from.
      *
-     * @param origin distinguishes the stream from earlier ones with the same name
-     * @param createdAtNanos since the epoch; the messages of a restored stream may be older
+     * @param origin distinguishes the stream from earlier ones with the same name; empty if its server is too old to tell
+     * @param createdAtNanos since the epoch; the messages of a restored stream may be older. 0 for a stream in another cluster, which can only be read in order
+     * @param silentNanos the time since the origin was last heard, if the messages come from a buffer
+     * @param problem why further messages may not arrive; empty if there is no such reason
      */
-    record Page(Messages messages, String origin, long createdAtNanos) {}
+    record Page(Messages messages, String origin, long createdAtNanos, long silentNanos, String problem) {
+        /** A page that the origin has just returned. */
+        public Page(Messages messages, String origin, long createdAtNanos) {
+            this(messages, origin, createdAtNanos, 0, "");
+        }
+    }
 }

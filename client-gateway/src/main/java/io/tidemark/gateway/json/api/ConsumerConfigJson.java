@@ -22,7 +22,6 @@ import io.tidemark.stream.model.config.ConsumerConfig.ReplayPolicy;
 import io.tidemark.stream.model.config.ConsumerConfig.Start;
 import io.tidemark.stream.model.config.ConsumerConfigRequest;
 import io.tidemark.stream.model.config.SourcingConsumer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -160,11 +159,7 @@ public final class ConsumerConfigJson {
             .integer("num_replicas", ALWAYS, (draft, value) -> draft.replicas = value, ConsumerConfig::replicas)
             .flag("mem_storage", IF_ANY, (draft, value) -> draft.memoryStorage = value, ConsumerConfig::memoryStorage)
             .flag("direct", IF_ANY, (draft, value) -> draft.direct = value, ConsumerConfig::direct)
-            .flag(
-                    "sourcing",
-                    IF_ANY,
-                    (draft, value) -> draft.unsupportedIf(value, "sourcing"),
-                    SourcingConsumer::isSourcing)
+            .flag("sourcing", IF_ANY, (draft, value) -> draft.sourcing = value, SourcingConsumer::isSourcing)
             .input("metadata", (draft, value, place) -> draft.metadata = GoValue.textMap(value, place))
             .field(
                     "pause_until",
@@ -269,13 +264,7 @@ public final class ConsumerConfigJson {
         private List<String> priorityGroups = List.of();
         private PriorityPolicy priorityPolicy = PriorityPolicy.NONE;
         private long priorityTimeoutNanos;
-        private final List<String> unsupported = new ArrayList<>();
-
-        private void unsupportedIf(boolean isSet, String field) {
-            if (isSet) {
-                unsupported.add(field);
-            }
-        }
+        private boolean sourcing;
 
         ConsumerConfigRequest request(boolean pedantic) {
             ConsumerConfig raw = new ConsumerConfig(
@@ -303,7 +292,7 @@ public final class ConsumerConfigJson {
                     metadata,
                     new Priority(priorityPolicy, priorityGroups, priorityTimeoutNanos),
                     pauseUntilNanos);
-            return new ConsumerConfigRequest(raw, durableName, filterSubject, hasStartTime, pedantic, unsupported);
+            return new ConsumerConfigRequest(raw, durableName, filterSubject, hasStartTime, pedantic, sourcing);
         }
     }
 }

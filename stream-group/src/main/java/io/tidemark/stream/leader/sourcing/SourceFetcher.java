@@ -30,6 +30,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies one origin stream into this stream, as a mirror or a source: reads a page, proposes it, then reads the next.
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * room. Owned by the leader's thread.
  */
 final class SourceFetcher {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceFetcher.class);
+    private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
     private static final int PAGE_MESSAGES = 2_000;
     private static final int PAGE_BYTES = 256 << 10;
     /** Delay after a removal, because more removals usually follow shortly. */
@@ -72,6 +76,7 @@ final class SourceFetcher {
     private long heardAtNanos = -1;
     private int failures;
     private String error = "";
+    private long logAtNanos = Long.MIN_VALUE;
 
     /** A parsed subject transform of the source. */
     private record Renaming(Subject source, Optional<SubjectMapper> mapper) {
@@ -131,21 +136,31 @@ final class SourceFetcher {
 
     private void arrived(SourceStreams.@Nullable Page read, @Nullable Throwable failure) {
         long now = nowNanos.getAsLong();
+        if (failure instanceof SourceStreams.SequencesReused) {
+            report(String.valueOf(failure.getMessage()), now);
+            forgetPosition();
+            return;
+        }
         if (read == null) {
-            // The first failure isn't reported: the origin may be created a moment later.
-            error = failures++ == 0 || failure == null ? "" : String.valueOf(failure.getMessage());
+            // The first failure in the same account isn't reported: the origin may be created a moment later.
+            boolean isEarly = failures++ == 0 && source.external() == null;
+            report(isEarly || failure == null ? "" : String.valueOf(failure.getMessage()), now);
             pause(now, RETRY_NANOS);
             return;
         }
-        error = "";
+        report(read.problem(), now);
         failures = 0;
-        heardAtNanos = now;
+        heardAtNanos = now - read.silentNanos();
         if (!isMirror && !read.origin().equals(originId) && isOther(read.origin())) {
-            read(FIRST_MESSAGE, this::beginAnew);
+            if (source.external() != null && read.createdAtNanos() == 0) {
+                beginAnew(read, null);
+            } else {
+                read(FIRST_MESSAGE, this::beginAnew);
+            }
             return;
         }
         Messages page = read.messages();
-        lag = page.pending();
+        lag = page.pending() + page.messages().size();
         if (page.messages().isEmpty()) {
             // Messages that don't match the filter aren't scanned again.
             next = Math.max(next, page.lastSequence() + 1);
@@ -161,6 +176,7 @@ final class SourceFetcher {
             if (reply instanceof StreamReply.Done) {
                 // The log skips a page that doesn't continue from its position, for example if an earlier page was
                 // stored after all.
+                lag = page.pending();
                 recorded = isMirror ? last : copied(originId);
                 next = Math.max(next, recorded + 1);
                 pause(later, 0);
@@ -168,7 +184,7 @@ final class SourceFetcher {
                 refused(refused.reason(), page);
                 pause(later, RETRY_NANOS);
             } else {
-                error = "not stored: " + (lost == null ? reply : lost.getMessage());
+                report("not stored: " + (lost == null ? reply : lost.getMessage()), later);
                 pause(later, RETRY_NANOS);
             }
         });
@@ -188,7 +204,34 @@ final class SourceFetcher {
                         .filter(message -> message.sequence() > recorded)
                         .count();
         awaitsRoom = reason.error() == JetStreamApiError.STORE_FAILED;
-        error = awaitsRoom ? "" : "not stored: " + reason.description();
+        if (!awaitsRoom) {
+            report("not stored: " + reason.description(), nowNanos.getAsLong());
+        }
+    }
+
+    private void forgetPosition() {
+        log.propose(taken(List.of(), 0), (reply, lost) -> {
+            if (!isClosed) {
+                recorded = copied(originId);
+                next = recorded > 0 ? recorded + 1 : source.startSequence();
+                pause(nowNanos.getAsLong(), reply instanceof StreamReply.Done ? 0 : RETRY_NANOS);
+            }
+        });
+    }
+
+    /** Sets the error that stream info shows, and logs it at most once a minute. Empty for none. */
+    private void report(String problem, long now) {
+        error = problem;
+        if (!problem.isEmpty() && now >= logAtNanos) {
+            logAtNanos = now + LOG_INTERVAL_NANOS;
+            LOG.warn(
+                    "{} can't copy its origin account={} stream={} origin={} cause={}",
+                    isMirror ? "mirror" : "source",
+                    scope.account(),
+                    scope.config().name(),
+                    source.name(),
+                    problem);
+        }
     }
 
     /**

@@ -20,8 +20,7 @@ import java.util.Map;
  * @param filterSubject the single-subject form of the filter; empty if not sent
  * @param hasStartTime whether {@code opt_start_time} was sent
  * @param pedantic whether to reject values that would otherwise be corrected silently
- * @param unsupported the JSON names, in order, of fields that were set and that this server recognises but does not
- *     support yet
+ * @param sourcing whether the consumer is requested for a mirror or source
  */
 public record ConsumerConfigRequest(
         ConsumerConfig raw,
@@ -29,7 +28,7 @@ public record ConsumerConfigRequest(
         String filterSubject,
         boolean hasStartTime,
         boolean pedantic,
-        List<String> unsupported) {
+        boolean sourcing) {
     /** A config with every field omitted. */
     public static final ConsumerConfig EMPTY = new ConsumerConfig(
             "",
@@ -57,10 +56,6 @@ public record ConsumerConfigRequest(
             ConsumerConfig.Priority.NONE,
             0);
 
-    public ConsumerConfigRequest {
-        unsupported = List.copyOf(unsupported);
-    }
-
     /** The name that the client chose; empty if the server must generate one. */
     public String chosenName() {
         return durableName.isEmpty() ? raw.name() : durableName;
@@ -68,7 +63,6 @@ public record ConsumerConfigRequest(
 
     /** A copy with the name from the request's subject. A durable name is kept. */
     public ConsumerConfigRequest named(String name) {
-        return new ConsumerConfigRequest(
-                raw.named(name), durableName, filterSubject, hasStartTime, pedantic, unsupported);
+        return new ConsumerConfigRequest(raw.named(name), durableName, filterSubject, hasStartTime, pedantic, sourcing);
     }
 }

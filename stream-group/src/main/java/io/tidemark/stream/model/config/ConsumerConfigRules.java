@@ -495,9 +495,7 @@ public final class ConsumerConfigRules {
      * contain the field.
      */
     private static Optional<Rejected> unsupported(ConsumerConfigRequest request) {
-        return refuseIf(
-                !request.unsupported().isEmpty() && !SourcingConsumer.isSourcing(request.raw()),
-                JetStreamApiError.REQUIRED_API_LEVEL);
+        return refuseIf(request.sourcing() && !request.raw().isForCopy(), JetStreamApiError.REQUIRED_API_LEVEL);
     }
 
     private static boolean collides(ConsumerConfig one, ConsumerConfig other) {

@@ -4,6 +4,7 @@ import io.tidemark.stream.model.ShortHash;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The consumer that the server creates on a work queue or interest stream for a mirror or source, so that messages are
@@ -25,9 +26,26 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
      */
     public static SourcingConsumer of(
             String account, String domain, StreamConfig copy, StreamSource source, DesiredConsumers present) {
+        return named(account, domain, copy, source, id -> nameOfSource(id, copy, source, present));
+    }
+
+    /**
+     * The consumer for an origin in another cluster. That origin's consumers are unknown, so the name doesn't depend on
+     * the stream's other sources.
+     */
+    public static SourcingConsumer ofRemote(String account, String domain, StreamConfig copy, StreamSource source) {
+        return named(account, domain, copy, source, id -> nameWithKey(id, source));
+    }
+
+    private static String nameWithKey(String id, StreamSource source) {
+        return "JS_SRC_" + ShortHash.of(id + " " + source.key());
+    }
+
+    private static SourcingConsumer named(
+            String account, String domain, StreamConfig copy, StreamSource source, UnaryOperator<String> sourceName) {
         boolean isMirror = copy.origins().mirror() != null;
         String id = ShortHash.of(copy.name() + " " + account + (domain.isEmpty() ? "" : " " + domain));
-        String name = isMirror ? "JS_MIRROR_" + id : nameOfSource(id, copy, source, present);
+        String name = isMirror ? "JS_MIRROR_" + id : sourceName.apply(id);
         String prefix = isMirror ? OF_MIRROR : OF_SOURCE;
         Map<String, String> metadata = new TreeMap<>(Map.of(prefix + "stream", copy.name(), prefix + "acc", account));
         if (!domain.isEmpty()) {
@@ -38,7 +56,7 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
 
     private static String nameOfSource(String id, StreamConfig copy, StreamSource source, DesiredConsumers present) {
         String alone = "JS_SRC_" + ShortHash.of(id);
-        String amongOthers = "JS_SRC_" + ShortHash.of(id + " " + source.key());
+        String amongOthers = nameWithKey(id, source);
         List<StreamSource> namesakes = copy.origins().sources().stream()
                 .filter(other -> other.name().equals(source.name()))
                 .toList();
@@ -63,8 +81,24 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
 
     /** The request that creates this consumer on the origin. */
     public ConsumerConfigRequest request(ConsumerConfig.Start start, String deliverSubject) {
+        return request(name, metadata, source.subjects(), start, deliverSubject);
+    }
+
+    /** The durable consumer that replaces the direct one which another server's mirror or source has asked for. */
+    public static ConsumerConfigRequest durable(ConsumerConfigRequest direct, ConsumerConfig.Start start) {
+        ConsumerConfig raw = direct.raw();
+        List<String> subjects =
+                direct.filterSubject().isEmpty() ? raw.filterSubjects() : List.of(direct.filterSubject());
+        return request(raw.name(), raw.metadata(), subjects, start, raw.push().deliverSubject());
+    }
+
+    private static ConsumerConfigRequest request(
+            String name,
+            Map<String, String> metadata,
+            List<String> subjects,
+            ConsumerConfig.Start start,
+            String deliverSubject) {
         ConsumerConfig none = ConsumerConfigRequest.EMPTY;
-        List<String> subjects = source.subjects();
         boolean isSingle = subjects.size() == 1;
         ConsumerConfig raw = new ConsumerConfig(
                 name,
@@ -92,6 +126,6 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
                 none.priority(),
                 none.pauseUntilNanos());
         return new ConsumerConfigRequest(
-                raw, name, isSingle ? subjects.get(0) : "", start.timeNanos() != 0, false, List.of());
+                raw, name, isSingle ? subjects.get(0) : "", start.timeNanos() != 0, false, true);
     }
 }
