@@ -20,8 +20,10 @@ import io.tidemark.raft.Group;
 import io.tidemark.raft.PeerId;
 import io.tidemark.storage.View;
 import io.tidemark.stream.command.StreamRequest.DescribeConsumers;
+import io.tidemark.stream.command.StreamRequest.DescribeStream;
 import io.tidemark.stream.command.StreamResponse;
 import io.tidemark.stream.command.StreamResponse.ConsumerStatuses;
+import io.tidemark.stream.command.StreamResponse.StreamStatus;
 import io.tidemark.stream.model.StreamState;
 import io.tidemark.stream.model.config.StoreLimits;
 import io.tidemark.stream.model.config.StreamConfig.Storage;
@@ -273,11 +275,11 @@ public final class JetStreamEndpoints {
         Detail detail = Detail.of(query);
         List<Map.Entry<String, List<Hosted>>> shown = byAccount(hosted, query);
         if (detail.accounts && !shown.isEmpty()) {
-            Map<Integer, ConsumerStatuses> consumers = detail.consumers ? consumers(shown) : Map.of();
+            LeaderReports reports = askLeaders(shown, detail);
             json.objects(
                     "account_details",
                     shown,
-                    (account, entry) -> account(account, entry.getKey(), entry.getValue(), detail, consumers));
+                    (account, entry) -> account(account, entry.getKey(), entry.getValue(), detail, reports));
         }
         json.number("total", accounts().size());
     }
@@ -292,7 +294,7 @@ public final class JetStreamEndpoints {
         List<Hosted> hosted = hosted().stream()
                 .filter(one -> one.stream.account().equals(name))
                 .toList();
-        account(json, name, hosted, Detail.NONE, Map.of());
+        account(json, name, hosted, Detail.NONE, LeaderReports.NONE);
     }
 
     private void disabled(Json json) {
@@ -328,8 +330,7 @@ public final class JetStreamEndpoints {
                 .toList();
     }
 
-    private void account(
-            Json json, String name, List<Hosted> hosted, Detail detail, Map<Integer, ConsumerStatuses> consumers) {
+    private void account(Json json, String name, List<Hosted> hosted, Detail detail, LeaderReports reports) {
         json.text("name", name)
                 .text("id", name)
                 .number("memory", bytes(hosted, Storage.MEMORY))
@@ -350,8 +351,10 @@ public final class JetStreamEndpoints {
         if (detail.streams) {
             json.objects("stream_detail", hosted, (stream, one) -> {
                 stream(stream, one, detail);
+                StreamStatus copy = reports.copies.get(one.stream.number());
+                StreamInfoJson.writeOrigins(stream, copy == null ? List.of() : copy.origins());
                 if (detail.consumers) {
-                    consumers(stream, one, consumers.get(one.stream.number()), detail);
+                    consumers(stream, one, reports.consumers.get(one.stream.number()), detail);
                 }
             });
         }
@@ -403,30 +406,50 @@ public final class JetStreamEndpoints {
      * The consumer states of the streams that have consumers, by stream number. A stream whose leader doesn't answer in
      * time is left out, and only the meta group's data is shown for it.
      */
-    private Map<Integer, ConsumerStatuses> consumers(List<Map.Entry<String, List<Hosted>>> shown) {
+    private LeaderReports askLeaders(List<Map.Entry<String, List<Hosted>>> shown, Detail detail) {
         Backend behind = backend.get();
-        if (behind == null) {
-            return Map.of();
+        if (behind == null || !detail.streams) {
+            return LeaderReports.NONE;
         }
-        Map<Integer, CompletableFuture<StreamResponse>> asked = new HashMap<>();
-        shown.stream()
-                .flatMap(entry -> entry.getValue().stream())
-                .map(Hosted::stream)
-                .filter(stream -> !stream.consumers().isEmpty())
-                .forEach(stream -> asked.put(
-                        stream.number(),
+        Map<Integer, CompletableFuture<StreamResponse>> copies = new HashMap<>();
+        Map<Integer, CompletableFuture<StreamResponse>> consumers = new HashMap<>();
+        for (Hosted one :
+                shown.stream().flatMap(entry -> entry.getValue().stream()).toList()) {
+            int number = one.stream.number();
+            if (!one.stream.config().origins().all().isEmpty()) {
+                copies.put(
+                        number,
                         behind.streamClient()
-                                .ask(new DescribeConsumers(stream.number(), 0, List.of()), LEADERS_ANSWER_WITHIN)));
-        Map<Integer, ConsumerStatuses> found = new HashMap<>();
+                                .ask(new DescribeStream(number, 0, false, null, 0), LEADERS_ANSWER_WITHIN));
+            }
+            if (detail.consumers && !one.stream.consumers().isEmpty()) {
+                consumers.put(
+                        number,
+                        behind.streamClient().ask(new DescribeConsumers(number, 0, List.of()), LEADERS_ANSWER_WITHIN));
+            }
+        }
+        return new LeaderReports(
+                await(copies, StreamStatus.class, "no progress of mirrors and sources"),
+                await(consumers, ConsumerStatuses.class, "only names of consumers"));
+    }
+
+    private static <T> Map<Integer, T> await(
+            Map<Integer, CompletableFuture<StreamResponse>> asked, Class<T> type, String shownInstead) {
+        Map<Integer, T> found = new HashMap<>();
         asked.forEach((stream, answer) -> {
             try {
-                if (answer.join() instanceof ConsumerStatuses statuses) {
-                    found.put(stream, statuses);
+                if (type.isInstance(answer.join())) {
+                    found.put(stream, type.cast(answer.join()));
                 }
             } catch (CompletionException failed) {
-                LOG.warn("monitoring shows only names of consumers stream={} cause={}", stream, failed.getCause());
+                LOG.warn("monitoring shows {} stream={} cause={}", shownInstead, stream, failed.getCause());
             }
         });
         return found;
+    }
+
+    /** The state that only leaders have, by stream number. {@code copies} are the streams with a mirror or sources. */
+    private record LeaderReports(Map<Integer, StreamStatus> copies, Map<Integer, ConsumerStatuses> consumers) {
+        static final LeaderReports NONE = new LeaderReports(Map.of(), Map.of());
     }
 }

@@ -42,7 +42,8 @@ public final class StreamInfoJson {
         json.time("ts", nowNanos);
     }
 
-    private static void writeOrigins(Json json, List<OriginStatus> origins) {
+    /** Writes the progress of the mirror or the sources, if there are any. */
+    public static void writeOrigins(Json json, List<OriginStatus> origins) {
         if (origins.isEmpty()) {
             return;
         }
