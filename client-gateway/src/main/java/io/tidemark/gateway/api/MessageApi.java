@@ -109,16 +109,17 @@ final class MessageApi {
         return Handling.HANDLED;
     }
 
-    /** The streams that serve direct gets for a name: the stream itself, then its mirrors. */
+    /** The streams that serve direct gets for a name: the stream itself, then its mirrors. A mirror of an external stream serves them only if no local stream has the name. */
     private List<StreamAssignment> answering(String account, String name) {
         List<StreamAssignment> streams = new ArrayList<>(1);
         StreamAssignment origin = index.find(account, name);
         if (origin != null && origin.config().permissions().allowDirect()) {
             streams.add(origin);
         }
-        for (String mirrorName : services.meta().image().streams().mirrorsOf(account, name)) {
-            StreamAssignment mirror = index.find(account, mirrorName);
-            if (mirror != null && mirror.config().permissions().mirrorDirect()) {
+        for (StreamAssignment mirror : services.meta().image().streams().mirrorsOfAny(account, name)) {
+            boolean isOfNamesake =
+                    origin != null && mirror.config().origins().all().get(0).external() != null;
+            if (!isOfNamesake && mirror.config().permissions().mirrorDirect()) {
                 streams.add(mirror);
             }
         }

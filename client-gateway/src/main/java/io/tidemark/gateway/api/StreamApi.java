@@ -38,7 +38,6 @@ import io.tidemark.stream.model.subject.Subject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -370,7 +369,7 @@ final class StreamApi {
      */
     private void writeAlternates(Json json, ApiCall call) {
         ServerIdentity server = services.server();
-        Set<String> mirrors = services.meta().image().streams().mirrorsOf(call.account(), call.streamName());
+        List<String> mirrors = services.meta().image().streams().mirrorsOf(call.account(), call.streamName());
         if (server.isClustered() && !mirrors.isEmpty()) {
             json.objects(
                     "alternates",

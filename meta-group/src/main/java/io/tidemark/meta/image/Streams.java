@@ -8,6 +8,7 @@ import io.tidemark.stream.model.config.StreamSource;
 import io.tidemark.stream.model.config.StreamTemplate;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -122,9 +123,7 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
     private PMap<Origin, PSortedMap<String, StreamAssignment>> mirrorsChanged(
             StreamAssignment stream, UnaryOperator<PSortedMap<String, StreamAssignment>> change) {
         StreamSource origin = stream.config().origins().mirror();
-        return origin == null || origin.external() != null
-                ? mirrors
-                : changed(mirrors, new Origin(stream.account(), origin.name()), change);
+        return origin == null ? mirrors : changed(mirrors, new Origin(stream.account(), origin.name()), change);
     }
 
     private PMap<Origin, PSortedMap<String, StreamAssignment>> templateChanged(
@@ -139,8 +138,17 @@ public final class Streams extends MapView<Integer, StreamAssignment> {
     }
 
     /** Names of the stream's mirrors in its own account, sorted. */
-    public Set<String> mirrorsOf(String account, String name) {
-        return mirrors.getOrDefault(new Origin(account, name), TreePMap.empty()).keySet();
+    public List<String> mirrorsOf(String account, String name) {
+        return mirrorsOfAny(account, name).stream()
+                .map(StreamAssignment::config)
+                .filter(config -> config.origins().all().get(0).external() == null)
+                .map(config -> config.name())
+                .toList();
+    }
+
+    /** The account's mirrors of streams with this name, in any account or domain, sorted by name. */
+    public Collection<StreamAssignment> mirrorsOfAny(String account, String name) {
+        return mirrors.getOrDefault(new Origin(account, name), TreePMap.empty()).values();
     }
 
     /** The numbers of the streams that may differ from an earlier image, including new and deleted ones. */
