@@ -28,17 +28,13 @@ record RemoteApi(SubjectRouter router, String account, String prefix) {
             return body.object("error").number("err_code", 0) == error.errorCode();
         }
 
-        boolean isError() {
-            return body.hasObject("error");
-        }
-
         String error() {
             return body.object("error").text("description");
         }
 
         /** Throws {@link IllegalStateException} with the description of an error. */
         JsonObject orThrow() {
-            if (isError()) {
+            if (body.hasObject("error")) {
                 throw new IllegalStateException(error());
             }
             return body;
@@ -80,8 +76,8 @@ record RemoteApi(SubjectRouter router, String account, String prefix) {
         });
     }
 
-    CompletableFuture<Response> deleteConsumer(String stream, String consumer) {
-        return request("CONSUMER.DELETE." + stream + "." + consumer, Bytes.EMPTY, Bytes.EMPTY);
+    CompletableFuture<Response> request(String operation) {
+        return request(operation, Bytes.EMPTY, Bytes.EMPTY);
     }
 
     /** Returns false if the subject has no subscriber. */

@@ -10,6 +10,7 @@ import io.tidemark.stream.model.config.ConsumerConfig.AckPolicy;
 import io.tidemark.stream.model.config.ConsumerConfig.DeliverPolicy;
 import io.tidemark.stream.model.config.ConsumerConfig.Start;
 import io.tidemark.stream.model.config.SourcingConsumer;
+import io.tidemark.stream.model.config.StreamConfig.Retention;
 import io.tidemark.stream.model.config.StreamSource;
 import io.tidemark.stream.model.message.HeaderBlock;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  *   <li>From API level 4 on, the server turns a sourcing consumer of a work queue or interest stream into a durable one
  *       that flow control acks.
  *   <li>From level 5 on, it also refuses the request if the stream's identity is not the expected one.
- *   <li>An older server gets an ephemeral consumer, with explicit acks if the stream is known to retain by acks.
+ *   <li>An older server can't reset a consumer, so it gets a new one each time. That one has explicit acks if the stream is known to retain by acks, and is durable on an interest stream.
  * </ul>
  *
  * One call at a time.
@@ -46,8 +47,9 @@ final class RemoteConsumer {
     private final StreamSource source;
     private final String deliverPrefix;
 
-    private volatile boolean retainsByAcks;
-    /** The name of the last consumer with explicit acks; empty if there is none. */
+    /** The retention of a stream on an older server. */
+    private volatile Retention retention = Retention.LIMITS;
+    /** The name of the last consumer on the work queue of an older server; empty if there is none. */
     private volatile String previous = "";
 
     /** The result of {@link #open}. */
@@ -76,12 +78,12 @@ final class RemoteConsumer {
 
     private record Request(String name, String deliverSubject, Start start, AckPolicy ackPolicy, int level) {}
 
-    RemoteConsumer(RemoteApi api, SourcingConsumer consumer, boolean isMirror) {
+    RemoteConsumer(RemoteApi api, SourcingConsumer consumer) {
         this.api = api;
         this.consumer = consumer;
         source = consumer.source();
         String given = Objects.requireNonNull(source.external()).deliver();
-        deliverPrefix = (given.isEmpty() ? "$JS" : given) + (isMirror ? ".M." : ".S.");
+        deliverPrefix = (given.isEmpty() ? "$JS" : given) + (consumer.isOfMirror() ? ".M." : ".S.");
     }
 
     /** @param identity of the stream that the position refers to; empty if unknown */
@@ -105,9 +107,7 @@ final class RemoteConsumer {
                 return openWithoutIdentity(position);
             }
             Ready ready = ready(request, response);
-            return isProbe || ready.identity.isEmpty()
-                    ? openLegacy(position, request.name)
-                    : CompletableFuture.completedFuture(ready);
+            return isProbe ? openLegacy(position, request.name) : CompletableFuture.completedFuture(ready);
         });
     }
 
@@ -121,36 +121,78 @@ final class RemoteConsumer {
 
     /** @param probe the name of the consumer that the first request has created; empty if there is none */
     private CompletableFuture<Outcome> openLegacy(ResumePoint position, String probe) {
-        return learnRetention()
-                .thenCompose(known -> CompletableFuture.allOf(deleteUnused(probe), deleteUnused(previous)))
-                .thenCompose(deleted -> {
-                    Request request = retainsByAcks
-                            ? request(uniqueName(), position.startWithUnacked(), AckPolicy.EXPLICIT, 0)
-                            : request(uniqueName(), position.startWithLastCopied(), AckPolicy.NONE, 0);
-                    previous = retainsByAcks ? request.name : "";
-                    return create(request, "").thenApply(response -> ready(request, response));
-                });
+        return learnRetention().thenCompose(known -> switch (known) {
+            case LIMITS -> createLegacy(uniqueName(), position.startWithLastCopied(), AckPolicy.NONE);
+            case WORK_QUEUE ->
+                CompletableFuture.allOf(deleteUnused(probe), deleteUnused(previous))
+                        .thenCompose(deleted -> {
+                            previous = uniqueName();
+                            return createLegacy(previous, position.startWithUnacked(), AckPolicy.EXPLICIT);
+                        });
+            case INTEREST -> replaceDurable(position, probe);
+        });
     }
 
-    /** Stream info need not be exported or permitted. Without a response, the last known retention applies. */
-    private CompletableFuture<?> learnRetention() {
-        return api.request("STREAM.INFO." + source.name(), Bytes.EMPTY, Bytes.EMPTY)
+    /** The old consumers are deleted last, because an interest stream drops the messages that no consumer needs. */
+    private CompletableFuture<Outcome> replaceDurable(ResumePoint position, String probe) {
+        return legacyDurables()
+                .thenCompose(old -> createLegacy(uniqueName(), position.startWithUnacked(), AckPolicy.EXPLICIT)
+                        .thenCompose(ready -> CompletableFuture.allOf(deleteUnused(probe), deleteAll(old))
+                                .thenApply(deleted -> ready)));
+    }
+
+    private CompletableFuture<Outcome> createLegacy(String name, Start start, AckPolicy ackPolicy) {
+        Request request = request(name, start, ackPolicy, 0);
+        return create(request, "").thenApply(response -> ready(request, response));
+    }
+
+    /** Stream info need not be exported or permitted. If two requests get no response, the last known retention applies. */
+    private CompletableFuture<Retention> learnRetention() {
+        String operation = "STREAM.INFO." + source.name();
+        return api.request(operation)
+                .exceptionallyCompose(lost -> api.request(operation))
                 .handle((info, unavailable) -> {
                     if (unavailable == null) {
-                        retainsByAcks = !info.orThrow()
-                                .object("config")
-                                .text("retention")
-                                .equals("limits");
+                        retention = switch (info.orThrow().object("config").text("retention")) {
+                            case "workqueue" -> Retention.WORK_QUEUE;
+                            case "interest" -> Retention.INTEREST;
+                            default -> Retention.LIMITS;
+                        };
                     }
-                    return retainsByAcks;
+                    return retention;
                 });
     }
 
-    /** An unused consumer keeps acked messages in the origin. If it can't be deleted, it expires. */
+    /** An unused ephemeral consumer keeps acked messages in the origin. If it can't be deleted, it expires. */
     private CompletableFuture<?> deleteUnused(String name) {
-        return retainsByAcks && !name.isEmpty()
-                ? api.deleteConsumer(source.name(), name).handle((response, unavailable) -> name)
-                : CompletableFuture.completedFuture(name);
+        return deleteAll(name.isEmpty() ? List.of() : List.of(name)).handle((deleted, unavailable) -> name);
+    }
+
+    private CompletableFuture<List<String>> legacyDurables() {
+        return api.request("CONSUMER.NAMES." + source.name())
+                .thenApply(response -> response.orThrow().texts("consumers").stream()
+                        .filter(name -> name.startsWith(consumer.name() + "_"))
+                        .toList());
+    }
+
+    /** Deletes the copy's durable consumers. If consumers can't be listed, none were created on an older server. */
+    CompletableFuture<?> delete() {
+        return deleteAll(List.of(consumer.name()))
+                .thenCompose(deleted -> legacyDurables().exceptionally(unavailable -> List.of()))
+                .thenCompose(this::deleteAll);
+    }
+
+    private CompletableFuture<Void> deleteAll(List<String> names) {
+        return CompletableFuture.allOf(names.stream()
+                .map(name -> api.request("CONSUMER.DELETE." + source.name() + "." + name)
+                        .thenAccept(RemoteConsumer::checkDeleted))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void checkDeleted(Response response) {
+        if (!response.is(JetStreamApiError.CONSUMER_NOT_FOUND) && !response.is(JetStreamApiError.STREAM_NOT_FOUND)) {
+            response.orThrow();
+        }
     }
 
     private CompletableFuture<Outcome> reset(StreamSource.SourceConsumer named, ResumePoint position) {
@@ -181,9 +223,10 @@ final class RemoteConsumer {
     /** A single filter is part of the subject, so that an export or a permission can be limited to it. */
     private CompletableFuture<Response> create(Request request, String identity) {
         List<String> subjects = source.subjects();
-        String filter = subjects.size() == 1 ? "." + request.name + "." + subjects.get(0) : "";
+        String filter = subjects.size() == 1 ? "." + subjects.get(0) : "";
+        String name = filter.isEmpty() && !isDurable(request) ? "" : "." + request.name;
         return api.request(
-                "CONSUMER.CREATE." + source.name() + filter,
+                "CONSUMER.CREATE." + source.name() + name + filter,
                 headers(request, identity),
                 Json.object(json ->
                         json.text("stream_name", source.name()).object("config", config -> write(config, request))));
@@ -206,16 +249,23 @@ final class RemoteConsumer {
                 .text("ack_policy", request.ackPolicy.name().toLowerCase(Locale.ROOT))
                 .number("ack_wait", ACK_WAIT.toNanos())
                 .number("idle_heartbeat", HEARTBEAT.toNanos())
-                .number("inactive_threshold", INACTIVE_THRESHOLD.toNanos())
                 .flag("flow_control", true)
-                .flag("direct", true)
                 .flagIfAny("sourcing", request.level > 0)
                 .textMapIfAny("metadata", consumer.metadata());
+        if (isDurable(request)) {
+            json.text("durable_name", request.name);
+        } else {
+            json.flag("direct", true).number("inactive_threshold", INACTIVE_THRESHOLD.toNanos());
+        }
         if (subjects.size() == 1) {
             json.text("filter_subject", subjects.get(0));
         } else {
             json.textsIfAny("filter_subjects", subjects);
         }
+    }
+
+    private boolean isDurable(Request request) {
+        return request.level == 0 && retention == Retention.INTEREST;
     }
 
     private static boolean isUnsupported(Response response) {

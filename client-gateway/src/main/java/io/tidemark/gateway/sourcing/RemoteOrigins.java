@@ -4,7 +4,6 @@ import io.tidemark.gateway.subject.SubjectRouter;
 import io.tidemark.meta.image.MetaImage;
 import io.tidemark.raft.UnavailableException;
 import io.tidemark.stream.command.StreamRequest.MessageSelector;
-import io.tidemark.stream.model.JetStreamApiError;
 import io.tidemark.stream.model.config.SourcingConsumer;
 import io.tidemark.stream.model.config.StreamConfig;
 import io.tidemark.stream.model.config.StreamSource;
@@ -62,13 +61,7 @@ public final class RemoteOrigins {
                     current = null;
                 }
                 if (current == null) {
-                    current = isRemote
-                            ? new RemoteSource(
-                                    api(account, source),
-                                    consumer,
-                                    copy.origins().mirror() != null,
-                                    budget)
-                            : local.get();
+                    current = isRemote ? new RemoteSource(api(account, source), consumer, budget) : local.get();
                 }
                 return current.read(selector);
             }
@@ -113,8 +106,8 @@ public final class RemoteOrigins {
             return;
         }
         RemoteApi api = api(account, consumer.source());
-        api.deleteConsumer(consumer.source().name(), consumer.name()).whenComplete((response, failure) -> {
-            if (failure == null && isGone(response)) {
+        new RemoteConsumer(api, consumer).delete().whenComplete((deleted, failure) -> {
+            if (failure == null) {
                 return;
             }
             if (attempts == 0) {
@@ -123,18 +116,10 @@ public final class RemoteOrigins {
                         api.prefix(),
                         consumer.source().name(),
                         consumer.name(),
-                        failure == null
-                                ? response.error()
-                                : UnavailableException.causeOf(failure).getMessage());
+                        UnavailableException.causeOf(failure).getMessage());
             }
             scheduleDelete(account, copy, consumer, attempts + 1);
         });
-    }
-
-    private static boolean isGone(RemoteApi.Response response) {
-        return !response.isError()
-                || response.is(JetStreamApiError.CONSUMER_NOT_FOUND)
-                || response.is(JetStreamApiError.STREAM_NOT_FOUND);
     }
 
     private boolean uses(String account, StreamConfig copy, SourcingConsumer consumer) {

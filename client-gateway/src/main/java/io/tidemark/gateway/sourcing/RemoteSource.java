@@ -62,10 +62,10 @@ final class RemoteSource implements Origin {
 
     private record Subscribed(Ready consumer, DeliveryBuffer buffer) {}
 
-    RemoteSource(RemoteApi api, SourcingConsumer consumer, boolean isMirror, BufferBudget budget) {
+    RemoteSource(RemoteApi api, SourcingConsumer consumer, BufferBudget budget) {
         this.api = api;
-        this.consumer = new RemoteConsumer(api, consumer, isMirror);
-        this.isMirror = isMirror;
+        this.consumer = new RemoteConsumer(api, consumer);
+        isMirror = consumer.isOfMirror();
         this.budget = budget;
         source = consumer.source();
         sinceNanos = source.startSequence() == 0 ? source.startTimeNanos() : 0;

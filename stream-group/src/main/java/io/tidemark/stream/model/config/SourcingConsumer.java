@@ -79,6 +79,10 @@ public record SourcingConsumer(String name, Map<String, String> metadata, Stream
                         || config.metadata().containsKey(OF_SOURCE + "stream"));
     }
 
+    public boolean isOfMirror() {
+        return metadata.containsKey(OF_MIRROR + "stream");
+    }
+
     /** The request that creates this consumer on the origin. */
     public ConsumerConfigRequest request(ConsumerConfig.Start start, String deliverSubject) {
         return request(name, metadata, source.subjects(), start, deliverSubject);
