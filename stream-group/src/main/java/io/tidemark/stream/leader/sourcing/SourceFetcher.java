@@ -44,6 +44,9 @@ final class SourceFetcher {
     private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
     private static final int PAGE_MESSAGES = 2_000;
     private static final int PAGE_BYTES = 256 << 10;
+    // Estimates, so that a block rarely has to grow.
+    private static final int RECORD_BYTES = 32;
+    private static final int SOURCE_HEADER_BYTES = 96;
     /** Delay after a removal, because more removals usually follow shortly. */
     private static final long ROOM_NANOS = 50_000_000L;
 
@@ -327,7 +330,7 @@ final class SourceFetcher {
     }
 
     private StreamCommand placed(List<StoredMessage> messages) {
-        MessageBlock.Builder builder = new MessageBlock.Builder(PAGE_BYTES);
+        MessageBlock.Builder builder = builder(messages, RECORD_BYTES);
         List<SequenceRange> places = new ArrayList<>();
         for (StoredMessage message : messages) {
             // The hash of a message from a tamper-evident stream covers all its headers.
@@ -347,7 +350,7 @@ final class SourceFetcher {
     }
 
     private StreamCommand taken(List<StoredMessage> messages, long last) {
-        MessageBlock.Builder builder = new MessageBlock.Builder(PAGE_BYTES);
+        MessageBlock.Builder builder = builder(messages, RECORD_BYTES + SOURCE_HEADER_BYTES);
         for (StoredMessage message : messages) {
             Bytes headers = HeaderBlock.without(
                     message.headers(), name -> isOfItsPublish(name) || name.equals(SourceHeader.HEADER));
@@ -361,6 +364,17 @@ final class SourceFetcher {
                     message.payload());
         }
         return new StreamCommand.AppendSourced(source.key(), recorded, builder.build(), last, originId, true);
+    }
+
+    private static MessageBlock.Builder builder(List<StoredMessage> messages, int extraBytesEach) {
+        int bytes = 0;
+        for (StoredMessage message : messages) {
+            bytes += message.subject().length()
+                    + message.headers().size()
+                    + message.payload().size()
+                    + extraBytesEach;
+        }
+        return new MessageBlock.Builder(bytes);
     }
 
     private static boolean isOfItsPublish(String header) {

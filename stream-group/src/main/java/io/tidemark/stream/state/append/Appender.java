@@ -86,6 +86,8 @@ public final class Appender {
     private long runFirst;
     private int runCount;
     private long runBytes;
+    /** At the last message that was copied into a run's block; null before the first. */
+    private MessageBlock.@Nullable Walk runWalk;
 
     public Appender(
             StreamContent content,
@@ -533,9 +535,12 @@ public final class Appender {
         if (runCount == frame.count() && rewritten.isEmpty()) {
             return frame;
         }
-        MessageBlock.Builder builder = new MessageBlock.Builder(frame.bytes().size());
-        MessageBlock.Walk walk = frame.walk();
-        while (walk.next()) {
+        // A mirror of an origin with gaps has a run per message, so a run must not cost as much as the whole frame.
+        MessageBlock.Builder builder =
+                new MessageBlock.Builder((int) Math.min(frame.bytes().size(), runBytes + 16L * runCount));
+        MessageBlock.Walk walk = runWalk == null ? frame.walk() : runWalk;
+        runWalk = walk;
+        while (builder.count() < runCount && walk.next()) {
             if (!run.get(walk.index())) {
                 continue;
             }
