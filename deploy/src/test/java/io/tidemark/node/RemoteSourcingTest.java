@@ -78,6 +78,7 @@ final class RemoteSourcingTest {
         edge.awaitInfo("COPY", "'messages':3,", "'lag':2");
         hub.awaitInfo("Q", "'messages':2,", "'first_seq':4,");
 
+        hub.client.subscribe("$JS.S.>"); // an observer must not keep the consumer on its old subject
         stop(edge);
         edge = startEdge("edge");
         edge.awaitInfo("COPY", "'lag':2");

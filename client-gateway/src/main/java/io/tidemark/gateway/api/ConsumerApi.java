@@ -415,7 +415,7 @@ final class ConsumerApi {
                         MAX_ATTEMPTS));
     }
 
-    /** True if the update changes the deliver subject of a push consumer that has subscribers, which isn't allowed. */
+    /** True if the update changes the deliver subject of a push consumer that has subscribers, which isn't allowed. A sourcing consumer moves after each outage, so a wildcard subscriber must not prevent that. */
     private boolean movesListener(ApiCall call, @Nullable DesiredConsumer known, ConsumerConfig config, Action action) {
         if (known == null || action == Action.CREATE || !config.isPush()) {
             return false;
@@ -423,7 +423,9 @@ final class ConsumerApi {
         String subject = known.config().push().deliverSubject();
         return !subject.isEmpty()
                 && !subject.equals(config.push().deliverSubject())
-                && services.replies().hasSubscribers(call.account(), subject);
+                && (SourcingConsumer.isSourcing(known.config())
+                        ? services.replies().hasExactSubscription(call.account(), subject)
+                        : services.replies().hasSubscribers(call.account(), subject));
     }
 
     private CompletableFuture<ApiResponse> put(

@@ -169,6 +169,7 @@ final class ConsumerSource implements Origin {
         DeliveryBuffer buffer = new DeliveryBuffer(
                 budget,
                 found.config().ackPolicy(),
+                0,
                 (reply, stored) -> leaders.ask(new StreamRequest.FlowControl(
                         stream.number(), found.config().name(), reply, stored.stream(), stored.consumer())));
         buffer.subscribe(router, stream.account(), found.config().push().deliverSubject());

@@ -34,6 +34,9 @@ final class DeliveryBuffer implements AutoCloseable {
 
     private static final int MAX_REPEATED_RESPONSES = 3;
 
+    /** A busy origin sends heartbeats too. After this many in a row, its pending messages count as removed. */
+    private static final int MAX_IDLE_HEARTBEATS = 10;
+
     private final BufferBudget budget;
     private final AckPolicy ackPolicy;
     private final Responses responses;
@@ -44,6 +47,8 @@ final class DeliveryBuffer implements AutoCloseable {
     private long heardAtNanos = System.nanoTime();
     /** The number of the origin's messages after the held ones. */
     private long pending;
+
+    private long idleHeartbeats;
 
     private Position received = Position.START;
     private Position stored = Position.START;
@@ -99,7 +104,8 @@ final class DeliveryBuffer implements AutoCloseable {
         }
     }
 
-    DeliveryBuffer(BufferBudget budget, AckPolicy ackPolicy, Responses responses) {
+    DeliveryBuffer(BufferBudget budget, AckPolicy ackPolicy, long pending, Responses responses) {
+        this.pending = pending;
         this.budget = budget;
         this.ackPolicy = ackPolicy;
         this.responses = responses;
@@ -169,6 +175,7 @@ final class DeliveryBuffer implements AutoCloseable {
         }
         received = Position.of(delivery);
         pending = delivery.pending();
+        idleHeartbeats = 0;
         held.add(delivery);
         count(delivery.heapBytes());
     }
@@ -182,7 +189,7 @@ final class DeliveryBuffer implements AutoCloseable {
             flowControlRequested(stalled);
         } else if (held.isEmpty()) {
             repeatedResponses = 0;
-            pending = 0;
+            pending = ++idleHeartbeats < MAX_IDLE_HEARTBEATS ? pending : 0;
         }
     }
 

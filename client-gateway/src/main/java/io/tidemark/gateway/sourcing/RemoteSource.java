@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The read in progress owns the state. {@link #close} may be called on any thread.
  */
 final class RemoteSource implements Origin {
-    /** These messages are in memory already, so larger pages than the reader asks for only save commits. */
-    private static final int PAGE_FACTOR = 4;
+    /** These messages are in memory already, so larger pages than the reader asks for only save commits. A page still fits one stored block. */
+    private static final int PAGE_FACTOR = 3;
 
     private static final String SILENT =
             "no messages or heartbeats from the origin for " + DeliveryBuffer.MAX_SILENCE_SECONDS
@@ -132,7 +132,10 @@ final class RemoteSource implements Origin {
             throw new IllegalStateException("closed");
         }
         DeliveryBuffer buffer = new DeliveryBuffer(
-                budget, ready.ackPolicy(), new Responder(api, ready.start().sequence()));
+                budget,
+                ready.ackPolicy(),
+                ready.pending(),
+                new Responder(api, ready.start().sequence()));
         buffer.subscribe(api.router(), api.account(), ready.deliverSubject());
         subscribed = new Subscribed(ready, buffer);
     }

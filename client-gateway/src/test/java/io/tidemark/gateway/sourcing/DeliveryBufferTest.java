@@ -41,6 +41,15 @@ final class DeliveryBufferTest {
     }
 
     @Test
+    void oneHeartbeatDoesNotClearTheLag() {
+        var page = buffer.next(from(1));
+
+        heartbeat("Nats-Last-Consumer: 0");
+
+        assertThat(page.join().pending()).isEqualTo(100);
+    }
+
+    @Test
     void onlyStoredMessagesAreAcked() {
         deliver(1, 2, 3);
         requestFlowControl(FLOW);
@@ -95,7 +104,7 @@ final class DeliveryBufferTest {
     }
 
     private DeliveryBuffer buffer(AckPolicy policy) {
-        return new DeliveryBuffer(budget, policy, (reply, stored) -> responses.add(stored.stream()));
+        return new DeliveryBuffer(budget, policy, 100, (reply, stored) -> responses.add(stored.stream()));
     }
 
     /** The origin has 100 messages. */
@@ -122,7 +131,10 @@ final class DeliveryBufferTest {
     }
 
     private Messages read(long next) {
-        return buffer.next(new MessageSelector(MessageSelector.Kind.AWAITED, next, 0, List.of(), 100, 10 << 20, 0, 0))
-                .join();
+        return buffer.next(from(next)).join();
+    }
+
+    private static MessageSelector from(long next) {
+        return new MessageSelector(MessageSelector.Kind.AWAITED, next, 0, List.of(), 100, 10 << 20, 0, 0);
     }
 }
