@@ -5,9 +5,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 streams=(F F_MIRROR F_HITS F_PLANS F_TWO)
 gone "${streams[@]}"
 add=(nats stream add --defaults --replicas "$REPLICAS")
+limits=(--limit-consumer-max-pending 100)
+# nats-server applies this limit to the consumer of a mirror, and then refuses that consumer (error 10082).
+if [[ ${STORE:-} == upstream ]]; then limits=(); fi
 
 check "stream with many options" "${add[@]}" F --subjects 'f.*' --metadata a=b --compression s2 --first-sequence 1000 \
-    --transform-source 'f.*' --transform-destination 'g.{{wildcard(1)}}' --limit-consumer-max-pending 100 \
+    --transform-source 'f.*' --transform-destination 'g.{{wildcard(1)}}' "${limits[@]}" \
     --allow-msg-ttl --allow-batch --allow-fast --allow-direct
 expect "first sequence" 'Sequence: 1,?000' nats pub -J f.a one
 check "message with a time to live" nats pub -J f.b two -H Nats-TTL:1s

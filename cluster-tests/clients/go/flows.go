@@ -91,6 +91,10 @@ func (p *program) priorities() {
 	low, _ := ranked.Fetch(1, group, jetstream.FetchPrioritized(5), jetstream.FetchMaxWait(patience))
 	high, _ := ranked.Fetch(1, group, jetstream.FetchPrioritized(1), jetstream.FetchMaxWait(patience))
 	info, err := ranked.Info(p.ctx)
+	// nats-server may answer the request for the info before it has queued the pulls.
+	for end := time.Now().Add(patience); err == nil && info.NumWaiting < 2 && time.Now().Before(end); {
+		info, err = ranked.Info(p.ctx)
+	}
 	p.that("both pulls wait", err == nil && info.NumWaiting == 2, info, err)
 	p.store("ranks", "ranks")
 	first, _ := (<-high.Messages()).Metadata()

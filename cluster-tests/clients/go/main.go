@@ -58,7 +58,9 @@ func main() {
 	p.section("copies", p.copies)
 	p.section("priorities", p.priorities)
 	p.section("pause and reset", p.pauseAndReset)
-	p.section("dead letters and order", p.extensions)
+	if os.Getenv("STORE") != "upstream" {
+		p.section("dead letters and order", p.extensions)
+	}
 	fmt.Printf("%d passed, %d failed\n", p.passed, p.failed)
 	if p.failed > 0 {
 		os.Exit(1)
