@@ -56,7 +56,7 @@ final class Comparison {
     }
 
     private void measure(Scenario scenario, ServerChoice server, int pair, RatioTable table) throws IOException {
-        try (Cluster cluster = Cluster.start(server, scenario.nodes())) {
+        try (Cluster cluster = Cluster.start(server, scenario.nodes(), scenario.topology())) {
             try {
                 Readiness.await(cluster);
                 if (scenario.warmsUp() && options.warmUp() > 0) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Requests to JetStream's API, one at a time. */
@@ -19,8 +20,8 @@ public final class Api {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_PROBES = 2000;
     private static final String API = "$JS.API.";
-    private static final String INBOX = "_INBOX.api.";
 
+    private final String inbox = "_INBOX." + UUID.randomUUID() + ".";
     private final EventLoop loop;
     private final Connection connection;
     private final Set<String> streams = new LinkedHashSet<>();
@@ -30,7 +31,7 @@ public final class Api {
     public Api(EventLoop loop, Connection connection) {
         this.loop = loop;
         this.connection = connection;
-        connection.subscribe(INBOX + "*", message -> {
+        connection.subscribe(inbox + "*", message -> {
             if (message.numberAtSubjectEnd() == requests) {
                 answer = message.hasHeaders() && message.payloadBytes() == 0
                         ? "{\"error\":\"" + message.headers().strip() + "\"}"
@@ -53,7 +54,7 @@ public final class Api {
         answer = null;
         requests++;
         byte[] payload = body.getBytes(StandardCharsets.UTF_8);
-        connection.publish(Connection.ascii(subject), Connection.ascii(INBOX), requests, payload, payload.length);
+        connection.publish(Connection.ascii(subject), Connection.ascii(inbox), requests, payload, payload.length);
         return awaitAnswer(subject, limit);
     }
 
@@ -102,7 +103,7 @@ public final class Api {
             answer = null;
             requests++;
             connection.publishWithHeaders(
-                    Connection.ascii(subject), Connection.ascii(INBOX), requests, refused, new byte[0], 0);
+                    Connection.ascii(subject), Connection.ascii(inbox), requests, refused, new byte[0], 0);
             if (!awaitAnswer(subject, TIMEOUT).text().contains(NO_RESPONDERS)) {
                 return;
             }

@@ -15,18 +15,18 @@ public final class Readiness {
 
     private Readiness() {}
 
-    /** Returns once a stream with a replica on every node can be created through each node. */
+    /** Returns once a stream with the most replicas can be created through each node. */
     public static void await(Cluster cluster) throws IOException {
         long deadlineAt = System.nanoTime() + LIMIT.toNanos();
         for (int node = 0; node < cluster.nodes().size(); node++) {
             int port = cluster.nodes().get(node).port();
-            String refusal = tryOut(port, cluster.nodes().size());
+            String refusal = tryOut(port, cluster.maxReplicas());
             while (!refusal.isEmpty()) {
                 if (System.nanoTime() > deadlineAt) {
                     throw new IOException("not ready after " + LIMIT.toSeconds() + " s: " + refusal);
                 }
                 pause();
-                refusal = tryOut(port, cluster.nodes().size());
+                refusal = tryOut(port, cluster.maxReplicas());
             }
         }
     }

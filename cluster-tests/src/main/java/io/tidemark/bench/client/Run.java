@@ -56,6 +56,11 @@ public final class Run implements Closeable {
         return api;
     }
 
+    /** The API of another node, on a new connection. */
+    public Api api(Node node) throws IOException {
+        return new Api(loop, connect(node));
+    }
+
     /** Another connection to the first node. */
     public Connection connect() throws IOException {
         return connect(cluster.nodes().get(0));

@@ -35,8 +35,13 @@ final class CorePublish {
         int messages = run.load().operations() * MESSAGES_PER_OPERATION;
         Stream stream =
                 new Stream(run.connect(), subscriber, new Payload(run.load().payloadBytes()), messages);
-        run.prepare(new Probe(stream.publisher, subscriber));
+        awaitInterest(run, stream.publisher, subscriber);
         return run.measure("msg", messages, stream);
+    }
+
+    /** Waits until the publisher's node knows the subscriber's subscriptions. */
+    static void awaitInterest(Run run, Connection publisher, Connection subscriber) throws IOException {
+        run.prepare(new Probe(publisher, subscriber));
     }
 
     /**

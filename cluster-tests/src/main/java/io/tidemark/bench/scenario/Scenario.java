@@ -2,6 +2,7 @@ package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.client.Figures;
 import io.tidemark.bench.client.Run;
+import io.tidemark.bench.server.Topology;
 import java.io.IOException;
 
 /**
@@ -13,7 +14,8 @@ import java.io.IOException;
  * @param messagesPerOperation how many messages one operation counts as, so that all scenarios take about equally long
  * @param warmsUp whether the workload is run once unmeasured, to exclude warm-up effects
  */
-public record Scenario(String name, String about, int nodes, int messagesPerOperation, boolean warmsUp, Work work) {
+public record Scenario(
+        String name, String about, int nodes, Topology topology, int messagesPerOperation, boolean warmsUp, Work work) {
     /** The body of a scenario. */
     @FunctionalInterface
     public interface Work {

@@ -1,6 +1,7 @@
 package io.tidemark.bench.scenario;
 
 import io.tidemark.bench.client.Load;
+import io.tidemark.bench.server.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -117,7 +118,22 @@ public final class Scenarios {
         all.add(cold("crowd-alike", "crowd, all with the same subjects", 3, 20, Crowd.of(true)));
         all.add(cold("idle-1", "an empty R3 stream that nobody uses", 3, 2000, new Idle(1)));
         all.add(cold("idle-10", "10 empty R3 streams that nobody uses", 3, 2000, new Idle(10)));
+        all.addAll(overLeafConnections());
         return List.copyOf(all);
+    }
+
+    private static List<Scenario> overLeafConnections() {
+        Topology proxied = Topology.PROXIED_LEAF;
+        return List.of(
+                leaf("core", "core publish to a subscriber on a leaf node", Topology.LEAF, CorePublish::across),
+                leaf("mirror", "a mirror on a leaf node catches up", Topology.LEAF, LeafMirror::catchUp),
+                leaf("mirror-50ms", "leaf-mirror with a round trip of 50 ms", proxied, LeafMirror::catchUpWithDelay),
+                leaf("memory-away", "publish while nothing reaches a leaf node", proxied, LeafMirror::memoryWhileAway),
+                leaf("memory-slow", "publish while a leaf node gets 1 MB/s", proxied, LeafMirror::memoryWhileSlow));
+    }
+
+    private static Scenario leaf(String name, String about, Topology topology, Scenario.Work work) {
+        return new Scenario("leaf-" + name, about, 2, topology, 1, true, work);
     }
 
     private static Scenario publish(int replicas, String family, String about, int share, UnaryOperator<Load> shape) {
@@ -126,11 +142,11 @@ public final class Scenarios {
     }
 
     private static Scenario warm(String name, String about, int nodes, int messagesPerOperation, Scenario.Work work) {
-        return new Scenario(name, about, nodes, messagesPerOperation, true, work);
+        return new Scenario(name, about, nodes, Topology.ROUTES, messagesPerOperation, true, work);
     }
 
     /** A scenario without warm-up: it measures the first seconds, or nothing that JIT compilation affects. */
     private static Scenario cold(String name, String about, int nodes, int messagesPerOperation, Scenario.Work work) {
-        return new Scenario(name, about, nodes, messagesPerOperation, false, work);
+        return new Scenario(name, about, nodes, Topology.ROUTES, messagesPerOperation, false, work);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,18 +31,24 @@ public final class Cluster implements Closeable {
 
     private final Path directory;
     private final List<Node> nodes;
+    private final Topology topology;
+    private final Optional<TcpProxy> proxy;
     private final Thread ender = new Thread(this::end);
 
-    private Cluster(Path directory, List<Node> nodes) {
+    private Cluster(Path directory, List<Node> nodes, Topology topology, Optional<TcpProxy> proxy) {
         this.directory = directory;
         this.nodes = nodes;
+        this.topology = topology;
+        this.proxy = proxy;
         Runtime.getRuntime().addShutdownHook(ender);
     }
 
     /** Starts the nodes without waiting until they are ready. */
-    public static Cluster start(ServerChoice choice, int nodeCount) throws IOException {
+    public static Cluster start(ServerChoice choice, int nodeCount, Topology topology) throws IOException {
         Path directory = Files.createTempDirectory("tidemark-bench");
-        int[] ports = freePorts(3 * nodeCount);
+        int[] ports = freePorts(3 * nodeCount + 2);
+        int leafPort = ports[3 * nodeCount];
+        int remotePort = topology == Topology.PROXIED_LEAF ? ports[3 * nodeCount + 1] : leafPort;
         String routes = IntStream.range(0, nodeCount)
                 .mapToObj(i -> "nats://127.0.0.1:" + ports[3 * i + ROUTE])
                 .collect(Collectors.joining(", "));
@@ -56,16 +63,29 @@ public final class Cluster implements Closeable {
                     listen: 127.0.0.1:%d
                     http: 127.0.0.1:%d
                     max_payload: 16MB
-                    jetstream { store_dir: "%s"%s }
+                    jetstream { store_dir: "%s"%s%s }
                     """.formatted(
-                    name, client, monitor, home.resolve(DATA), choice.syncAlways() ? ", sync_interval: always" : "");
-            if (nodeCount > 1) {
+                            name,
+                            client,
+                            monitor,
+                            home.resolve(DATA),
+                            choice.syncAlways() ? ", sync_interval: always" : "",
+                            topology == Topology.ROUTES ? "" : ", domain: " + name);
+            if (topology != Topology.ROUTES) {
+                // Compression would shrink the generated payloads far more than real ones.
+                config += i == 0
+                        ? "leafnodes { listen: 127.0.0.1:%d, advertise: \"127.0.0.1:%d\", compression: off }%n"
+                                .formatted(leafPort, remotePort)
+                        : "leafnodes { remotes: [{ url: \"nats-leaf://127.0.0.1:%d\" }] }%n".formatted(remotePort);
+            } else if (nodeCount > 1) {
                 config += "cluster { name: bench, listen: 127.0.0.1:%d, routes: [%s] }%n"
                         .formatted(ports[3 * i + ROUTE], routes);
             }
             nodes.add(new Node(choice, name, client, monitor, home, config));
         }
-        Cluster cluster = new Cluster(directory, List.copyOf(nodes));
+        Optional<TcpProxy> proxy =
+                remotePort == leafPort ? Optional.empty() : Optional.of(new TcpProxy(remotePort, leafPort));
+        Cluster cluster = new Cluster(directory, List.copyOf(nodes), topology, proxy);
         try {
             for (Node node : nodes) {
                 node.start();
@@ -78,7 +98,7 @@ public final class Cluster implements Closeable {
     }
 
     /** Finds free ports whose corresponding Raft ports are free too. */
-    private static int[] freePorts(int count) throws IOException {
+    public static int[] freePorts(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {
             int[] ports = new int[count];
@@ -106,6 +126,15 @@ public final class Cluster implements Closeable {
 
     public List<Node> nodes() {
         return nodes;
+    }
+
+    public int maxReplicas() {
+        return topology == Topology.ROUTES ? nodes.size() : 1;
+    }
+
+    /** The proxy between the leaf nodes and their hub. */
+    public TcpProxy proxy() {
+        return proxy.orElseThrow(() -> new IllegalStateException("no proxy in the topology " + topology));
     }
 
     /** Shuts down all processes gracefully, and waits until they have exited. */
@@ -171,6 +200,7 @@ public final class Cluster implements Closeable {
     @Override
     public void close() {
         end();
+        proxy.ifPresent(TcpProxy::close);
         try {
             Runtime.getRuntime().removeShutdownHook(ender);
         } catch (IllegalStateException ending) {

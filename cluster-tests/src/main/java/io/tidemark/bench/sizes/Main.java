@@ -4,6 +4,7 @@ import io.tidemark.bench.check.CheckFailed;
 import io.tidemark.bench.client.Readiness;
 import io.tidemark.bench.server.Cluster;
 import io.tidemark.bench.server.ServerChoice;
+import io.tidemark.bench.server.Topology;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class Main {
             return Session.run(new InetSocketAddress(address.getHost(), address.getPort()), Optional.empty(), work, of);
         }
         ServerChoice choice = new ServerChoice("server", Path.of(server).toAbsolutePath(), false, Optional.empty());
-        try (Cluster cluster = Cluster.start(choice, 1)) {
+        try (Cluster cluster = Cluster.start(choice, 1, Topology.ROUTES)) {
             Readiness.await(cluster);
             int port = cluster.nodes().get(0).port();
             return Session.run(
