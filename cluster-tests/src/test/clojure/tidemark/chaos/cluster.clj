@@ -37,28 +37,28 @@
       [(str "127.0.0.1:" client) (str "127.0.0.1:" monitor) (str "127.0.0.1:" cluster) raft])))
 
 (defn- configuration
-  [name data [client monitor cluster raft] routes admin?]
+  [{:keys [routes first-program site settings]} name data [client monitor cluster raft]]
   (string/join "\n" [(str "server_name: " name)
                      (str "server_tags: [" name "]")
                      (str "listen: " client)
                      (str "http: \"" monitor "\"")
-                     (str "jetstream { store_dir: \"" data "\" }")
-                     (if admin? "accounts { $SYS { users: [{ user: admin, password: admin }] } }" "")
+                     (str "jetstream { store_dir: \"" data "\"" (some->> site (str ", domain: ")) " }")
+                     (if first-program "" "accounts { $SYS { users: [{ user: admin, password: admin }] } }")
                      (if (next routes)
-                       (str "cluster { name: chaos, listen: " cluster ", raft_port: " raft
+                       (str "cluster { name: " (or site "chaos") ", listen: " cluster (some->> raft (str ", raft_port: "))
                             ", routes: [" (string/join ", " routes) "] }")
                        "")
-                     ""]))
+                     (get settings name)]))
 
 (defn- node
   "A node in a directory of its own."
-  [{:keys [directory network disks? library routes first-program java-homes]} name place [client monitor :as listeners]]
+  [{:keys [directory network disks? library first-program java-homes] :as options} name place [client monitor :as listeners]]
   (let [home (doto (io/file directory place) .mkdirs)
         data (doto (io/file home "data") .mkdirs)
         config (io/file home "node.conf")
         switches (io/file home "switches")
         disk (when disks? (disk/open! (io/file home "disk.ext4") data))]
-    (spit config (configuration name data listeners routes (nil? first-program)))
+    (spit config (configuration options name data listeners))
     {:name name
      :place place
      :url (str "nats://" client)
@@ -69,17 +69,20 @@
      :log (io/file home "log")
      :disk disk
      :switches (when library (preload/switches switches))
-     :environment (merge (when library (preload/environment library switches))
+     :environment (merge {}
+                         (when library (preload/environment library switches))
                          (when-let [home (java-homes name)] {"JAVA_HOME" home}))
      :enter (if network (network/enter network name) [])}))
 
 (defn make
   "Describes a cluster of :count nodes in a directory; nothing runs yet. The network is the name given to
   cluster-tests/network, nil for loopback. With a :library (see tidemark.chaos.preload), the nodes' syncs and clocks can be
-  broken. The nodes take the homes of :javas in turn. If a :first-program is given, `renew!` changes from that to the :program."
+  broken. The nodes take the homes of :javas in turn. If a :first-program is given, `renew!` changes from that to the :program.
+  One of several clusters has a :site, which names it and its JetStream domain, and its nodes' :names, :listeners and further
+  :settings by name."
   [{:keys [program first-program network disks? library javas count] :as options}]
-  (let [where (listeners network count 0)
-        names (map #(str "n" %) (range 1 (inc count)))
+  (let [where (or (:listeners options) (listeners network count 0))
+        names (or (:names options) (map #(str "n" %) (range 1 (inc count))))
         options (assoc options
                        :routes (for [[_ _ cluster] where] (str "nats://" cluster))
                        :java-homes (zipmap names (cycle javas)))]
@@ -200,6 +203,11 @@
   "What a node knows of its groups, by name: /raftz, with a checksum of their content where it is asked for."
   ([node] (groups node ""))
   ([node query] (apply merge (vals (nats/parse (page node (str "/raftz" query)))))))
+
+(defn leaf-connections
+  "The number of a node's leaf node connections."
+  [node]
+  (:leafnodes (nats/parse (page node "/leafz"))))
 
 (defn leader
   "Who leads a stream, as a node knows it: {:leader name :term}; the name is nil where it knows of none."

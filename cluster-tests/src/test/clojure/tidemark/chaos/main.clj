@@ -16,8 +16,11 @@
             [tidemark.chaos.nemesis :as nemesis]
             [tidemark.chaos.preload :as preload]
             [tidemark.chaos.runner :as runner]
+            [tidemark.chaos.site-faults :as site-faults]
+            [tidemark.chaos.sites :as sites]
             [tidemark.chaos.suite :as suite]
-            [tidemark.chaos.table :as table])
+            [tidemark.chaos.table :as table]
+            [tidemark.chaos.workload.copies :as copies])
   (:import (java.io File)
            (java.time LocalTime)
            (java.time.temporal ChronoUnit)))
@@ -45,6 +48,14 @@
   ^File [directory {:keys [name]} seed]
   (io/file directory "histories" (str name "-" seed ".edn")))
 
+(defn- show-abort
+  "Prints why a test was aborted, and saves its history so far."
+  [name e file]
+  (println "FAIL" name "comes to no end:" (ex-message e))
+  (pprint/pprint (dissoc (ex-data e) :history))
+  (when-let [history (:history (ex-data e))]
+    (history/write! file history)))
+
 (defn- strike
   "Runs the test of one fault, keeps its history, and judges it. Returns results."
   [{:keys [directory cluster layout]} fault seed]
@@ -64,10 +75,7 @@
           (println (format "   %d events, %.0f s, leader %s" (count history) (- (await/now) began) (:leader (measure/story history))))
           results)
         (catch Exception e
-          (println "FAIL" (:name fault) "comes to no end:" (ex-message e))
-          (pprint/pprint (dissoc (ex-data e) :history))
-          (when-let [history (:history (ex-data e))]
-            (history/write! file history))
+          (show-abort (:name fault) e file)
           [{:row (table/broken fault (ex-message e)) :failed 1 :broken? true}])))))
 
 (defn- strike-each
@@ -106,6 +114,18 @@
       (groups/create-neighbours! (map connections (keys nodes)) (count nodes) layout)
       (finally (client/disconnect! connections)))))
 
+(defn- closing
+  "Calls (f) and then (close), even if the program is interrupted."
+  [close f]
+  (let [closed (delay (close))
+        hook (Thread. #(deref closed))]
+    (.addShutdownHook (Runtime/getRuntime) hook)
+    (try
+      (f)
+      (finally
+        @closed
+        (.removeShutdownHook (Runtime/getRuntime) hook)))))
+
 (defn- with-cluster
   "Calls (f context) with a running cluster and takes that down afterwards, whatever happens."
   [{:keys [directory server from nodes groups java network patience pace unsynced?]} f]
@@ -123,18 +143,13 @@
                                    :javas (words java)
                                    :disks? (disk/permitted? directory)
                                    :library (preload/library directory)})
-                    (assoc :unsynced? unsynced? :pace (parse-long (or pace "1"))))
-        closing (delay (cluster/close! cluster))
-        hook (Thread. #(deref closing))]
-    (.addShutdownHook (Runtime/getRuntime) hook)
-    (try
-      (cluster/start-all! cluster)
-      (f {:directory directory
-          :layout layout
-          :cluster (assoc cluster :neighbours (when shares? (create-neighbours! cluster layout)))})
-      (finally
-        @closing
-        (.removeShutdownHook (Runtime/getRuntime) hook)))))
+                    (assoc :unsynced? unsynced? :pace (parse-long (or pace "1"))))]
+    (closing #(cluster/close! cluster)
+             (fn []
+               (cluster/start-all! cluster)
+               (f {:directory directory
+                   :layout layout
+                   :cluster (assoc cluster :neighbours (when shares? (create-neighbours! cluster layout)))})))))
 
 (defn- quick
   [options]
@@ -168,14 +183,47 @@
           :else (do (println "expected red, but nothing was missed")
                     (last-line 0 1 0)))))))
 
+(defn- judge-sites
+  "Prints the verdicts on a history of two sites; returns the exit code."
+  [history]
+  (let [verdicts (copies/check history)
+        valid (filter (comp true? :valid? val) verdicts)]
+    (doseq [[name verdict] valid]
+      (println "ok  " name (dissoc verdict :valid?)))
+    (show-findings "sites" verdicts)
+    (last-line (count valid) (- (count verdicts) (count valid)) 0)))
+
+(defn- two-sites
+  [{:keys [directory server hub edge nodes faults outage seed pace patience]}]
+  (reset! await/patience (parse-long (or patience "1")))
+  (let [seed (parse-long (or seed "1"))
+        size (parse-long (or nodes "3"))
+        plan (site-faults/plan (words faults) size)
+        sites (sites/make directory {:hub (or hub server) :edge (or edge server)} size)
+        file (history-file directory {:name "sites"} seed)]
+    (closing #(sites/close! sites)
+             #(try
+                (sites/start! sites)
+                (let [history (runner/run-test! {:nodes (sites/nodes sites) :pace (parse-long (or pace "1"))}
+                                                {:seed seed
+                                                 :streams (copies/streams sites)
+                                                 :nemesis (site-faults/nemesis sites plan (parse-long (or outage "3")))})]
+                  (history/write! file history)
+                  (judge-sites history))
+                (catch Exception e
+                  (show-abort "sites" e file)
+                  (last-line 0 1 0))))))
+
 (defn- judge-file
   [file]
   (let [history (history/read! file)]
-    (report (judge (faults/named (:fault (measure/story history))) history))))
+    (if (some (set (map :name copies/origins)) (history/streams history))
+      (judge-sites history)
+      (report (judge (faults/named (:fault (measure/story history))) history)))))
 
 (def ^:private flags
   #{"--server" "--from" "--directory" "--network" "--nodes" "--groups" "--java" "--patience" "--pace" "--faults" "--except"
-    "--minutes" "--seed"})
+    "--minutes" "--seed" "--hub" "--edge" "--outage"})
 
 (defn- options
   "--name value pairs as a map; throws for anything else."
@@ -193,6 +241,7 @@
       "quick" (quick (options words))
       "soak" (soak (options words))
       "red" (red (options words))
+      "sites" (two-sites (options words))
       "judge" (judge-file (first words))
       (throw (ex-info (str "no command " command) {})))
     (finally

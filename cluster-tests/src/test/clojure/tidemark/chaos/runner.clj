@@ -8,6 +8,7 @@
   A stream is a map, too:
 
     :name, :config and :placement (see tidemark.chaos.groups)
+    :nodes      the names of its cluster's nodes, if the test has several clusters
     :generator  threads, see tidemark.chaos.generator
     :client     a function of a connection and an operation, see tidemark.chaos.client
     :idempotent the functions whose unknown outcome changes nothing
@@ -57,6 +58,11 @@
           (pause over (* pace (cond-> (generator/between random least most) (= :fail type) (max failure-pause-millis))))
           (recur (if (= :info type) (+ process threads) process) event))))))
 
+(defn- connection-for
+  "A connection to a stream's cluster."
+  [connections {:keys [nodes]}]
+  (nats/any-connected (if nodes (map connections nodes) (vals connections))))
+
 (defn- final-reads!
   "Reads each thing until it can be read or the time for all of them is over, and records that as a call."
   [{:keys [recorder connections process cluster]} streams]
@@ -64,7 +70,7 @@
     (doseq [stream streams
             [f read] (:final stream)]
       (let [operation {:process process :f f :value nil :stream (:name stream)}
-            read! (fn [] (try {:type :ok :value (read (nats/any-connected (vals connections)) cluster)}
+            read! (fn [] (try {:type :ok :value (read (connection-for connections stream) cluster)}
                               (catch Exception e {:type :fail :error (str (ex-message e) " " (ex-data e))})))]
         (history/record! recorder (assoc operation :type :invoke))
         (history/record! recorder (merge operation
@@ -80,17 +86,17 @@
 
 (defn- set-up!
   [connection {:keys [nodes neighbours]} streams]
-  (doseq [{:keys [name config placement]} streams]
-    (nats/create-stream! (connection) name (count nodes) config)
-    (groups/check-placement! (connection) neighbours name placement))
-  (doseq [{:keys [name set-up]} streams]
-    (await/until! (str "the set-up of " name) set-up-seconds #(do (set-up (connection)) true))))
+  (doseq [{:keys [name config placement] :as stream} streams]
+    (nats/create-stream! (connection stream) name (count (:nodes stream nodes)) config)
+    (groups/check-placement! (connection stream) neighbours name placement))
+  (doseq [{:keys [name set-up] :as stream} streams]
+    (await/until! (str "the set-up of " name) set-up-seconds #(do (set-up (connection stream)) true))))
 
 (defn run-test!
   "Runs a test on a cluster. Returns its history."
   [cluster {:keys [seed streams nemesis]}]
   (let [connections (client/connect (cluster/nodes cluster))
-        connection #(nats/any-connected (vals connections))
+        connection #(connection-for connections %)
         recorder (history/recorder)
         acked (atom {})
         acked-by (fn [stream node] (get @acked [stream node] 0))
@@ -112,7 +118,8 @@
             ends #(map :end (filter (comp #{%} :phase) threads))]
         (try
           (await/until! "writes are acked on every node" flow-seconds
-                        (fn [] (every? #(< warm-up-writes %) (for [stream streams, node names] (acked-by (:name stream) node))))
+                        (fn [] (every? #(< warm-up-writes %) (for [stream (filter :generator streams), node (:nodes stream names)]
+                                                               (acked-by (:name stream) node))))
                         (fn [] @acked))
           (nemesis {:cluster cluster :streams (mapv :name streams) :replicas (count names) :connections connections
                     :random (generator/random seed -1)
@@ -120,14 +127,14 @@
           (note :stop nil)
           (.countDown ^CountDownLatch (:load over))
           (await-end! (ends :load))
-          (await/until drain-seconds (fn [] (every? #((:settled? %) (connection)) streams)))
+          (await/until drain-seconds (fn [] (every? #((:settled? %) (connection %)) streams)))
           (finally
             (run! #(.countDown ^CountDownLatch %) (vals over))))
         (await-end! (ends :drain)))
       (final-reads! context streams)
-      (doseq [{:keys [name tear-down]} streams]
-        (tear-down (connection))
-        (nats/delete-stream! (connection) name))
+      (doseq [{:keys [name tear-down] :as stream} streams]
+        (tear-down (connection stream))
+        (nats/delete-stream! (connection stream) name))
       (history/events recorder)
       (catch Exception e
         (throw (ex-info (str (or (ex-message e) e)) (assoc (ex-data e) :history (history/events recorder)) e)))

@@ -14,7 +14,8 @@
 ;; Longer than any fault: what is asked of a stopped node is answered when it goes on.
 (def ^:private read-millis 12000)
 
-(defn- add
+(defn add
+  "The client that publishes a value, and returns it with its sequence."
   [stream]
   (fn [connection {:keys [value]}]
     (let [subject (str stream ".set." (mod value subjects))]

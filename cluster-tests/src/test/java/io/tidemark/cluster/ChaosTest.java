@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Tests the harness itself by giving its checkers valid and invalid histories. */
 class ChaosTest {
     private static final List<String> NAMESPACES = List.of(
+            "tidemark.chaos.copies-test",
             "tidemark.chaos.faults-test",
             "tidemark.chaos.history-test",
             "tidemark.chaos.linearizable-test",
