@@ -241,6 +241,10 @@ final class Node implements AutoCloseable {
         }
     }
 
+    Gateway gateway() {
+        return gateway;
+    }
+
     /** Rereads and applies the configuration. Returns the error message, or empty on success. Any thread. */
     Optional<String> reload() {
         try {

@@ -342,7 +342,14 @@ public final class ConnectionAcceptor implements AutoCloseable {
     public void close() {
         stopAccepting();
         setup.sessions().all().stream().filter(ClientSession.class::isInstance).forEach(this::dismiss);
-        CompletableFuture.allOf(drains.values().toArray(CompletableFuture[]::new))
+        // Leaf node connections stay open until the clients have their replies.
+        List<CompletableFuture<Void>> pending = new ArrayList<>(drains.values());
+        for (Session session : setup.sessions().all()) {
+            if (session instanceof LeafSession leaf) {
+                pending.add(leaf.stepDown());
+            }
+        }
+        CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, ClientDrain.LONGEST.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         setup.sessions().all().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));

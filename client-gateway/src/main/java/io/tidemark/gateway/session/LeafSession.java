@@ -13,6 +13,7 @@ import io.tidemark.gateway.wire.LeafHello;
 import io.tidemark.gateway.wire.ServerInfo;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,9 @@ abstract sealed class LeafSession extends Session implements S2Codec.Connection
 
     /** The origin of a server that is this node's hub. */
     static String hubOrigin(LeafHello other) {
-        return Leaf.HUB + (other.cluster().isEmpty() ? other.server() : other.cluster());
+        return Leaf.hubOrigin(
+                other.cluster().isEmpty() ? other.server() : other.cluster(),
+                other.bound().account());
     }
 
     /** The origin of a server whose hub this node is. */
@@ -128,6 +131,18 @@ abstract sealed class LeafSession extends Session implements S2Codec.Connection
     @Override
     public final boolean acceptsInput() {
         return !isClosed();
+    }
+
+    /** Completes when no other node of this cluster depends on the connection any more. Any thread. */
+    final CompletableFuture<Void> stepDown() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.execute(() -> leaf.stepDown(() -> done.complete(null)));
+        return done;
+    }
+
+    @Override
+    final void dismiss(Runnable done) {
+        stepDown().thenRun(() -> super.dismiss(done));
     }
 
     @Override

@@ -172,6 +172,10 @@ final class OutboundLeafSession extends LeafSession {
     private Awaited onPermissions(LeafHello received) {
         cancelTimeout();
         attempt.established();
+        if (!attempt.remote().has(LeafRemote.Option.HUB)) {
+            // Only this INFO names the hub's account.
+            identified(received, hubOrigin(received), SubjectPermissions.ALL);
+        }
         client.actAs(handshake.permittedUser(received));
         pings.pingWhileActive();
         pings.loggedIn();
