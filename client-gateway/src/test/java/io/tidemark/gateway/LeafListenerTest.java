@@ -319,4 +319,37 @@ class LeafListenerTest {
         second.send("CONNECT {\"name\":\"two\"" + login + "}\r\n");
         assertThat(second.rest()).isEqualTo("-ERR 'maximum account active connections exceeded'\r\n");
     }
+
+    private static AuthConfig edgeThatMayPublish(String... subjects) {
+        User user = new User(
+                "edge", "$G", new SubjectPermissions(List.of(subjects), List.of()), SubjectPermissions.ALL, null);
+        return AuthConfig.of(Map.of("edge", new Login("pw", user)));
+    }
+
+    private RawClient restrictedLeaf() throws IOException {
+        gateway.close();
+        gateway = open(edgeThatMayPublish("up.>"));
+        listen();
+        RawClient leaf = leaf("edge", ",\"user\":\"edge\",\"pass\":\"pw\"");
+        leaf.barrier();
+        return leaf;
+    }
+
+    @Test
+    void aLeafNeedsPermissionToAck() throws IOException {
+        RawClient leaf = restrictedLeaf();
+
+        leaf.send("LMSG $JS.ACK.S.C.1.1.1.1.0 0\r\n\r\nLMSG down 0\r\n\r\n");
+
+        assertThat(leaf.rest()).contains("Permissions Violation for Publish to \"$JS.ACK.");
+    }
+
+    @Test
+    void aLeafIsDisconnectedWithoutAnErrorWhenItsPermissionsChange() throws IOException {
+        RawClient leaf = restrictedLeaf();
+
+        gateway.reload(GatewayMain.settings(edgeThatMayPublish("up.1")), List.of());
+
+        assertThat(leaf.rest()).doesNotContain("-ERR");
+    }
 }

@@ -57,16 +57,16 @@ public record SubjectPermissions(@Nullable List<String> allow, List<String> deny
         return (allow == null || isAllowed(allow, wanted, queue)) && !isDenied(wanted, queue);
     }
 
-    /** True if at least one subject that the given one matches may be permitted. {@code queue} is empty for none. */
-    public boolean permitsPartOf(String subject, String queue) {
+    /** True if at least one subject that the given one matches may be permitted without a queue group. */
+    public boolean permitsPartOf(String subject) {
         if (allow == null || !Subject.hasWildcard(subject)) {
-            return permitsSubscription(subject, queue);
+            return permitsSubscription(subject, "");
         }
         Subject wanted = new Subject(subject);
-        return !isDenied(wanted, queue)
+        return !isDenied(wanted, "")
                 && allow.stream()
                         .anyMatch(entry ->
-                                queueFits(entry, queue) && subjectOf(entry).overlaps(wanted));
+                                queueFits(entry, "") && subjectOf(entry).overlaps(wanted));
     }
 
     /** True if a permitted subscription also matches denied subjects, so that its messages must be filtered. */

@@ -26,6 +26,9 @@ final class InboundLeafSession extends LeafSession {
 
     private boolean hasReceivedInfo;
 
+    /** The user whose permissions the leaf node has received; null before that. */
+    private @Nullable User announced;
+
     InboundLeafSession(Channel channel, GatewayLoop loop, SessionSetup setup, BoundListener boundListener) {
         super(channel, loop, setup, boundListener);
     }
@@ -126,8 +129,22 @@ final class InboundLeafSession extends LeafSession {
         }
 
         setup.sessions().replaceLeaf(this);
+        announced = client.user();
         sendInfo(true);
         establish();
+    }
+
+    /** A leaf node learns its permissions only when it connects. After an error, it would wait before it reconnects. */
+    @Override
+    void userKnown() {
+        super.userKnown();
+        User now = client.user();
+        if (announced != null
+                && now != null
+                && !(now.publish().equals(announced.publish())
+                        && now.subscribe().equals(announced.subscribe()))) {
+            close(CloseReason.PERMISSIONS_CHANGED);
+        }
     }
 
     /** The leaf node received its permissions in INFO, so a violation closes the connection. */

@@ -154,7 +154,9 @@ final class LeafConnection implements Leaf, Publisher {
         LeafRouting routing =
                 LeafRouting.open(setup.router(), this, account, clusterQueue()).orElse(null);
         if (routing == null) {
-            session.fail("another remote connects the same two accounts", CloseReason.DUPLICATE_LEAF);
+            session.fail(
+                    "another remote already connects this account to a hub with the same cluster name, domain and account",
+                    CloseReason.DUPLICATE_LEAF);
             return;
         }
         LOG.info("{} - Leafnode connection created for account: {}", session, account);
@@ -168,7 +170,7 @@ final class LeafConnection implements Leaf, Publisher {
         writer.write(out -> NatsEncoder.interest(out, loopSubject, "", 1));
         LeafInterestSender interest = new LeafInterestSender(
                 routing.localInterest(session.settings.isolatesInterest(), cluster.jetStream()),
-                (subject, queue) -> subjects.announces(user(), subject, queue),
+                subject -> subjects.announces(user(), subject),
                 writer,
                 output,
                 loop);
@@ -244,7 +246,7 @@ final class LeafConnection implements Leaf, Publisher {
                     "Loop detected for leafnode account=" + ProtocolWriter.quoted(account)
                             + ". Delaying attempt to reconnect for 30s",
                     CloseReason.PROTOCOL_VIOLATION);
-        } else if (interest.count() > 0 && !link.subjects.maySubscribe(user(), subject, interest.queue())) {
+        } else if (interest.count() > 0 && !link.subjects.maySubscribe(user(), subject)) {
             session.onPermissionViolation(
                     "Permissions Violation for Subscription to " + ProtocolWriter.quoted(subject),
                     "Subscription Violation on " + ProtocolWriter.quoted(subject));
@@ -269,7 +271,7 @@ final class LeafConnection implements Leaf, Publisher {
         ClientOp.Publish message = routed.message();
         session.stats().in(message.headers().size() + message.payload().size());
         String subject = message.subject();
-        if (!LeafSubjects.isImportReply(subject) && !subject.startsWith(ACKS) && !client.mayPublish(subject)) {
+        if (!LeafSubjects.isImportReply(subject) && !client.mayPublish(subject)) {
             refusePublish(subject);
             return;
         }
@@ -282,7 +284,10 @@ final class LeafConnection implements Leaf, Publisher {
             // message was stored.
             Message delivered = new Message(
                     reply.substring(shown + 1), reply.substring(0, shown), message.headers(), message.payload());
-            routing.deliver(cache, subject, delivered, routed.queues());
+            if (!routing.deliver(cache, subject, delivered, routed.queues())
+                    && !setup.router().streams(cache, subject).isEmpty()) {
+                dropped.add(client.account(), subject, "a stream doesn't store a consumer's deliveries; use a source");
+            }
         } else {
             Message published = new Message(
                     subject,

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class LeafInterestSender {
     static final Duration PRIMARY_OVERLAP = Duration.ofMillis(250);
 
     private final InterestView interest;
-    private final BiPredicate<String, String> isShared;
+    private final Predicate<String> isShared;
     private final ProtocolWriter writer;
     private final SessionOutput output;
     private final GatewayLoop loop;
@@ -60,7 +60,7 @@ final class LeafInterestSender {
      */
     LeafInterestSender(
             InterestView interest,
-            BiPredicate<String, String> isShared,
+            Predicate<String> isShared,
             ProtocolWriter writer,
             SessionOutput output,
             GatewayLoop loop) {
@@ -90,7 +90,7 @@ final class LeafInterestSender {
 
     /** Any thread. */
     private void changed(String subject, String queue) {
-        if (isShared.test(subject, queue)) {
+        if (isShared.test(subject)) {
             synchronized (changed) {
                 if (changed.add(new Kind(subject, queue))) {
                     unsent.incrementAndGet();

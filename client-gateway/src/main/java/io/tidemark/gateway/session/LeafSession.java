@@ -79,6 +79,7 @@ abstract sealed class LeafSession extends Session implements S2Codec.Connection
     static String hubOrigin(LeafHello other) {
         return Leaf.hubOrigin(
                 other.cluster().isEmpty() ? other.server() : other.cluster(),
+                other.domain(),
                 other.bound().account());
     }
 

@@ -36,7 +36,7 @@ final class RemoteSource implements Origin {
             "no messages or heartbeats from the origin for " + DeliveryBuffer.MAX_SILENCE_SECONDS
                     + " s: it is unreachable, or the deliver subject is not imported or permitted";
     private static final String STALLED =
-            "flow control responses don't reach the origin: $JS.FC.> must be imported and permitted";
+            "flow control responses don't reach the origin: unless the connection is slow, $JS.FC.> must be imported and permitted";
 
     private final RemoteApi api;
     private final RemoteConsumer consumer;

@@ -82,14 +82,15 @@ public final class LeafRouting {
         }
     }
 
-    /** Routes a consumer's delivery, which only subscribers receive. The message's subject differs from {@code to}. */
-    public void deliver(RouteCache cache, String to, Message message, List<String> queues) {
+    /** Routes a consumer's delivery, which only subscribers receive. Returns false if none did. */
+    public boolean deliver(RouteCache cache, String to, Message message, List<String> queues) {
         Match match = router.match(cache, to);
-        router.deliveries().deliver(request(to, message, queues, null), match);
+        boolean taken = router.deliveries().deliver(request(to, message, queues, null), match);
         // A consumer with a deliver group names no other group, so its messages come without the cluster queue.
         if (match.imports.length > 0 && (hub == null || !queues.isEmpty())) {
-            router.subscribers().deliverToImporters(match, to, queues, message);
+            taken |= router.subscribers().deliverToImporters(match, to, queues, message);
         }
+        return taken;
     }
 
     private boolean isForCluster(List<String> queues) {

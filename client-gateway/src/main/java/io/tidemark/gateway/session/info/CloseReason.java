@@ -24,6 +24,7 @@ public enum CloseReason {
     TLS_HANDSHAKE("TLS Handshake Failure"),
     AUTHENTICATION_EXPIRED("Authentication Expired"),
     ACCOUNT_CHANGED("Client Closed"),
+    PERMISSIONS_CHANGED("Permissions Changed"),
     WRONG_PORT("Incorrect Port"),
     CLUSTER_NAMES_IDENTICAL("Cluster Names Identical"),
     MINIMUM_VERSION("Minimum Version Required"),

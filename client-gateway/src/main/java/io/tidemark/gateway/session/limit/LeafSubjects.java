@@ -41,16 +41,15 @@ public final class LeafSubjects {
     }
 
     /** Whether the other side is told of this interest: it must be allowed to publish some of its subjects. */
-    public boolean announces(User user, String subject, String queue) {
-        return !isLocal(subject) && (isInternal(subject) || user.publish().permitsPartOf(subject, queue));
+    public boolean announces(User user, String subject) {
+        return !isLocal(subject) && (isInternal(subject) || user.publish().permitsPartOf(subject));
     }
 
     /** Whether the other side may register this interest. Of a wildcard, only the permitted subjects are delivered. */
-    public boolean maySubscribe(User user, String subject, String queue) {
+    public boolean maySubscribe(User user, String subject) {
         return isInternal(subject)
                 || Subject.hasWildcard(subject)
-                || user.subscribe().permitsSubscription(subject, "")
-                || user.subscribe().permitsSubscription(subject, queue);
+                || user.subscribe().permitsSubscription(subject, "");
     }
 
     /** Whether messages on the subject stay on this side by design. */

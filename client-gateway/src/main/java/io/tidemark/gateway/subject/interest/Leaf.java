@@ -14,8 +14,8 @@ public interface Leaf {
     String LOOP_PREFIX = "$LDS.";
 
     /** The origin of a hub. One account here may be connected to several accounts of the hub. */
-    static String hubOrigin(String cluster, String hubAccount) {
-        return HUB + cluster + " " + hubAccount;
+    static String hubOrigin(String cluster, String domain, String hubAccount) {
+        return HUB + cluster + " " + domain + " " + hubAccount;
     }
 
     /** Whether two origins name the same server or cluster. */
